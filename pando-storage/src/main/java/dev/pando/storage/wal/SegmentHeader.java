@@ -225,7 +225,9 @@ record SegmentHeader(
             file.read(whole, 0);
         }
         if (!plausible || whole.getInt(CRC_AT) != crcOf(whole)) {
-            checkIsOfNoOther(format, whole, path);
+            if (plausible) { // no version writes another length
+                checkIsOfNoOther(format, whole, path);
+            }
             throw damaged(path, "the checksum of the segment's header is wrong.");
         }
         if (format != FORMAT) {

@@ -261,6 +261,22 @@ class BrokenChainTest {
         }
     }
 
+    /** A piece of something else was written over its header. What says the format is damaged too, and so is the length behind it. */
+    @Test
+    void a_format_that_nobody_has_written_is_damage() throws IOException {
+        Damage.Stored stored = Damage.log(true);
+        for (Path path : stored.segments()) {
+            for (int from = 8; from < 12; from++) {
+                MemoryDisk disk = stored.disk();
+                for (int at = from; at < from + SECTOR_BYTES; at++) {
+                    disk.flip(path, at, 0x55);
+                }
+                repair(examine(disk), having(stored.entries()));
+                isWhole(disk, stored.entries(), path + " from " + from);
+            }
+        }
+    }
+
     /** All that was in it follows from what is behind it. */
     @Test
     void a_damaged_header_is_made_anew_and_nobody_is_asked() throws IOException {
