@@ -1,5 +1,6 @@
 package dev.pando;
 
+import java.util.concurrent.ExecutorService;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -129,7 +130,7 @@ final class LogTest {
     @Test
     void aSubscriberWhoseExecutorIsGoneHoldsUpNobody() {
         Member member = seed();
-        java.util.concurrent.ExecutorService executor = Executors.newSingleThreadExecutor();
+        ExecutorService executor = Executors.newSingleThreadExecutor();
         CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();
         member.log().publisher(1, executor).subscribe(new Flow.Subscriber<>() {
             @Override
@@ -331,7 +332,7 @@ final class LogTest {
         member.log().appendAll(List.of(bytes("a"), bytes("b")));
         LinkedBlockingQueue<Object> signals = new LinkedBlockingQueue<>();
         CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();
-        java.util.concurrent.ExecutorService executor = Executors.newSingleThreadExecutor();
+        ExecutorService executor = Executors.newSingleThreadExecutor();
         member.log().publisher(1, executor).subscribe(new Flow.Subscriber<>() {
             @Override
             public void onSubscribe(Flow.Subscription subscription) {
@@ -367,7 +368,7 @@ final class LogTest {
     @Test
     void aSubscriberWhoseExecutorIsFullNowAndThenGetsEverything() throws Exception {
         Member member = seed();
-        java.util.concurrent.ExecutorService executor = Executors.newSingleThreadExecutor();
+        ExecutorService executor = Executors.newSingleThreadExecutor();
         AtomicInteger tasks = new AtomicInteger();
         LinkedBlockingQueue<Object> signals = new LinkedBlockingQueue<>();
         Executor full = task -> {
@@ -404,6 +405,47 @@ final class LogTest {
         member.close();
         assertThat(poll(signals)).isEqualTo(ClosedException.class);
         executor.shutdownNow();
+    }
+
+    /** A subscriber may block: no other thread than its executor's tells it anything while the member goes on. */
+    @Test
+    void theEndIsToldOnTheExecutorThoughThatWasFull() throws Exception {
+        try (Member member = seed()) {
+            ExecutorService executor = Executors.newSingleThreadExecutor();
+            Thread own = executor.submit(Thread::currentThread).get();
+            AtomicInteger refusals = new AtomicInteger();
+            CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();
+            CompletableFuture<Thread> toldBy = new CompletableFuture<>();
+            Executor full = task -> {
+                if (refusals.getAndSet(0) == 1) {
+                    throw new RejectedExecutionException();
+                }
+                executor.execute(task);
+            };
+            member.log().publisher(1_000, full).subscribe(new Flow.Subscriber<>() {
+                @Override
+                public void onSubscribe(Flow.Subscription subscription) {
+                    subscribed.complete(subscription);
+                }
+
+                @Override
+                public void onNext(Entry item) {}
+
+                @Override
+                public void onError(Throwable throwable) {
+                    toldBy.complete(Thread.currentThread());
+                }
+
+                @Override
+                public void onComplete() {}
+            });
+            Flow.Subscription subscription = subscribed.get(30, TimeUnit.SECONDS);
+            executor.submit(() -> {}).get(); // it runs nothing any more
+            refusals.set(1);
+            subscription.request(0);
+            assertThat(toldBy.get(30, TimeUnit.SECONDS)).isEqualTo(own);
+            executor.shutdownNow();
+        }
     }
 
     @Test

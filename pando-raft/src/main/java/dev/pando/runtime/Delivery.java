@@ -126,6 +126,11 @@ final class Delivery {
         }
     }
 
+    /** Nothing comes any more, and this loop closes. Called by any thread. */
+    boolean hasEnded() {
+        return ended != null;
+    }
+
     /** Everybody's feed ends. Called by any thread. */
     void end(@Nullable Throwable cause) {
         Throwable why = cause == null ? new ClosedException("The member is closed.") : cause;

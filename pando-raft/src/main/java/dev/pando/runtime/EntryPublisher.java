@@ -132,16 +132,14 @@ final class EntryPublisher implements Flow.Publisher<Entry> {
                 cancel();
                 return;
             }
-            boolean isEnding;
+            if (delivery.hasEnded()) {
+                drain(); // here: there is no other chance
+                return;
+            }
             synchronized (this) {
-                isEnding = ending;
-                running = ending;
+                running = false;
             }
-            if (isEnding) {
-                drain(); // here: the member may be gone before there is another chance
-            } else {
-                delivery.loop().schedule(AGAIN_NANOS, this::wake);
-            }
+            delivery.loop().schedule(AGAIN_NANOS, this::wake);
         }
 
         private void drain() {
