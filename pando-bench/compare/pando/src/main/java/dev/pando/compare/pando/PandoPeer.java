@@ -24,6 +24,7 @@ public final class PandoPeer extends AbstractPandoPeer {
     /** The machine reads a command where it stands, and keeps nothing of it. */
     private static final class InPlace implements Codec<ByteBuffer> {
         @Override
+        @SuppressWarnings("ByteBufferBackingArray") // the appender has wrapped a whole array
         public byte[] encode(ByteBuffer command) {
             return command.array();
         }
