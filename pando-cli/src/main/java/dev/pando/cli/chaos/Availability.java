@@ -37,9 +37,9 @@ final class Availability {
     }
 
     /** Up to a moment; whole seconds count. */
-    Share until(long endNs, Collection<MapCall> calls) {
+    Share until(long endNs, Collection<? extends Call> calls) {
         BitSet served = new BitSet();
-        for (MapCall call : calls) {
+        for (Call call : calls) {
             if (call.isAcknowledgedWrite()) {
                 served.set((int) (call.endNs() / SECOND_NS));
             }

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /** All calls of a run, as they end, also written down line by line. For any threads. */
 final class Calls {
-    private final List<MapCall> calls = new ArrayList<>();
+    private final List<Call> calls = new ArrayList<>();
     private final LongSupplier clockNs;
     private final Writer lines;
     private final long startNs;
@@ -35,7 +35,7 @@ final class Calls {
     }
 
     /** @throws UncheckedIOException if its line can't be written */
-    synchronized void add(MapCall call) {
+    synchronized void add(Call call) {
         calls.add(call);
         if (call.isAcknowledgedWrite()) {
             acknowledgedNs = Math.max(acknowledgedNs, call.endNs());
@@ -48,8 +48,8 @@ final class Calls {
     }
 
     /** Those that have ended, in the order in which they did. */
-    synchronized List<MapCall> ended() {
-        return List.copyOf(calls);
+    synchronized <C extends Call> List<C> ended(Class<C> kind) {
+        return calls.stream().map(kind::cast).toList();
     }
 
     /** Whether a write was acknowledged after a moment. */

@@ -45,7 +45,8 @@ import picocli.CommandLine.TypeConversionException;
                     + " restarts them in turn, has members join, leave and be replaced, cuts them off from each other, fills their"
                     + " disks, has their clocks jump, and replaces the authority of their certificates."
                     + " Meanwhile clients read, put, and compare and set keys of a map, through members and as programs that"
-                    + " are none; in the end it is checked that all that they were answered is linearizable.",
+                    + " are none; in the end it is checked that all that they were answered is linearizable. With --workload log they"
+                    + " append to the log instead, and listen to it: all have to read the same, each acknowledged append once and in its place.",
             "It ends with 0 only if nothing was found.",
             "With --json the last line of standard output is one object: violations, operations, and of them"
                     + " ok, failed and unknown; faults by kind; availability (share of"
@@ -68,9 +69,8 @@ public final class ChaosCommand implements Callable<Integer> {
     private static final BigDecimal MAX_MINUTES = new BigDecimal("1440");
     private static final String ENCLOSED = "--enclosed";
 
-    /** Small, so that logs are compacted and snapshots fetched all the time, and a full disk is noticed within a second. */
-    private static final List<String> STORE =
-            List.of("--map", ChaosRun.MAP, "--segment", "16KiB", "--compact-after", "256KiB");
+    /** Small, so that a full disk is noticed within a second. */
+    private static final List<String> SEGMENTS = List.of("--segment", "16KiB");
 
     private final Environment environment;
 
@@ -109,7 +109,18 @@ public final class ChaosCommand implements Callable<Integer> {
             description = "Clients that are no members; one more has a read replica of its own. Default: 5.")
     private int clients;
 
-    @Option(names = "--keys", paramLabel = "N", defaultValue = "10", description = "Keys that all use. Default: 10.")
+    @Option(
+            names = "--workload",
+            paramLabel = "WHAT",
+            defaultValue = "map",
+            description = "What clients use: map, or log, which nobody compacts then. Default: map.")
+    private String workloadKind = "map";
+
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            defaultValue = "10",
+            description = "Keys of the map that all use. Default: 10.")
     private int keys;
 
     @Option(
@@ -157,7 +168,7 @@ public final class ChaosCommand implements Callable<Integer> {
             description =
                     "Write all calls there, a JSON object a line, in the order in which they ended: client, op (put, read or"
                             + " cas), key, value (of a read what it saw, null for nothing), expected (of cas), version (as answered), start and end in"
-                            + " nanoseconds, result (ok, fail or unknown).")
+                            + " nanoseconds, result (ok, fail or unknown). With --workload log op is append, with value, index and term.")
     private @Nullable Path history;
 
     @Option(names = "--json", description = "Print the result as a JSON object, as the last line.")
@@ -245,8 +256,21 @@ public final class ChaosCommand implements Callable<Integer> {
         Set<FaultKind> kinds = faults == null ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults);
         Duration time = Duration.ofMillis(
                 minutes.movePointRight(3).multiply(BigDecimal.valueOf(60)).longValue());
-        return new ChaosRun.Settings(
-                seed, time, members, clients, keys, operationsPerSecond, kinds, reads, tuning.options());
+        ChaosRun.Settings settings = new ChaosRun.Settings(
+                seed, time, members, clients, workload(), keys, operationsPerSecond, kinds, reads, tuning.options());
+        check(
+                settings.keptEntries() <= LogWorkload.MAX_APPENDS,
+                "--workload log keeps all appends, " + LogWorkload.MAX_APPENDS + " at most, not "
+                        + settings.keptEntries() + ": give fewer --minutes or --operations-per-second");
+        return settings;
+    }
+
+    private Workload.Kind workload() {
+        return switch (workloadKind) {
+            case "map" -> Workload.Kind.MAP;
+            case "log" -> Workload.Kind.LOG;
+            default -> throw misused("--workload is map or log, not '" + workloadKind + "'");
+        };
     }
 
     private ExitCode run(ChaosRun.Settings settings, Workspace workspace, Writer lines)
@@ -255,7 +279,7 @@ public final class ChaosCommand implements Callable<Integer> {
         ShutdownHook flush = ShutdownHook.add("chaos-history", () -> flush(lines));
         try (Network network =
                 isEnclosed ? new NamespaceNetwork(program, tls) : new RelayNetwork(program, new Random(seed), tls)) {
-            Surroundings surroundings = surroundings(network, settings.faults(), workspace.folder());
+            Surroundings surroundings = surroundings(network, settings, workspace.folder());
             Cluster cluster = new Cluster(
                     workspace.folder(),
                     surroundings,
@@ -284,11 +308,13 @@ public final class ChaosCommand implements Callable<Integer> {
         }
     }
 
-    private Surroundings surroundings(Network network, Set<FaultKind> wanted, Path folder)
+    private Surroundings surroundings(Network network, ChaosRun.Settings settings, Path folder)
             throws IOException, InterruptedException {
+        Set<FaultKind> wanted = settings.faults();
+        long keptBytes = settings.keptEntries() * LogWorkload.DISK_BYTES_PER_APPEND;
         return new Surroundings(
                 network,
-                isEnclosed && wanted.contains(FaultKind.FULL_DISK) ? new Disks(Enclosure.DISKS) : null,
+                isEnclosed && wanted.contains(FaultKind.FULL_DISK) ? new Disks(Enclosure.DISKS, keptBytes) : null,
                 wanted.contains(FaultKind.CLOCK_JUMP)
                         ? Clocks.in(folder.resolve("clocks")).orElse(null)
                         : null,
@@ -316,7 +342,10 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private List<String> memberArguments() {
         List<String> arguments = tuning.asArguments();
-        arguments.addAll(STORE);
+        arguments.addAll(SEGMENTS);
+        if (workload() == Workload.Kind.MAP) {
+            arguments.addAll(MapWorkload.MEMBER_ARGUMENTS);
+        }
         return arguments;
     }
 

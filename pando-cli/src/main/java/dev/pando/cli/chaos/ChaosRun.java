@@ -12,7 +12,6 @@ import dev.pando.cli.Progress;
 import dev.pando.cli.process.Cluster;
 import dev.pando.cli.process.MemberProcess;
 import dev.pando.cli.process.Narrator;
-import dev.pando.recipes.ReplicatedMap;
 import java.io.IOException;
 import java.io.Writer;
 import java.time.Duration;
@@ -20,23 +19,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One run: the cluster is grown, clients begin, the nemesis goes through its time; then all keys are read once more through
+ * One run: the cluster is grown, clients begin, the nemesis goes through its time; then everything is read once more through
  * each member, and what everybody was answered is judged. For one thread.
  */
 final class ChaosRun {
-    /** The name of the map. */
-    static final String MAP = "chaos";
-
     private final Settings settings;
     private final Cluster cluster;
     private final Surroundings surroundings;
     private final Environment environment;
     private final Narrator narrator;
     private final Calls calls;
-    private final AtomicLong lastValue = new AtomicLong();
+    private final Workload workload;
     private final List<PandoClient> connections = new ArrayList<>();
 
     /**
@@ -46,7 +41,8 @@ final class ChaosRun {
      * @param time how long faults are injected
      * @param members that there are at once
      * @param clients programs that are no members; one more has a read replica of its own
-     * @param keys that they all use
+     * @param workload what they do
+     * @param keys of the map that they all use
      * @param operationsPerSecond of all of them together, when nothing holds them up
      * @param faults to choose from; those that the network can't do are left out
      * @param reads how clients read
@@ -57,6 +53,7 @@ final class ChaosRun {
             Duration time,
             int members,
             int clients,
+            Workload.Kind workload,
             int keys,
             int operationsPerSecond,
             Set<FaultKind> faults,
@@ -64,6 +61,11 @@ final class ChaosRun {
             RaftOptions raft) {
         Settings {
             faults = Set.copyOf(faults);
+        }
+
+        /** How many entries of clients each member has to keep to the end, at most. */
+        long keptEntries() {
+            return workload == Workload.Kind.LOG ? time.toSeconds() * operationsPerSecond : 0;
         }
 
         Duration electionTimeout() {
@@ -79,6 +81,10 @@ final class ChaosRun {
         this.environment = environment;
         this.narrator = new Narrator(environment);
         this.calls = new Calls(history, System::nanoTime);
+        this.workload = switch (settings.workload()) {
+            case MAP -> new MapWorkload(settings, calls);
+            case LOG -> new LogWorkload(calls);
+        };
     }
 
     /**
@@ -97,10 +103,9 @@ final class ChaosRun {
             if (violations.isEmpty()) {
                 readThroughAll(violations);
             }
-            List<MapCall> all = calls.ended();
+            List<Call> all = calls.ended(Call.class);
             narrator.say("judging %,d calls", all.size());
-            Judgement judgement = Judgement.of(all);
-            violations.addAll(judgement.violations());
+            violations.addAll(workload.violations());
             return new Report(
                     settings.seed(),
                     surroundings.label(),
@@ -117,11 +122,11 @@ final class ChaosRun {
     }
 
     /** Gives the moment of the run at which the nemesis was done, or gave up. */
-    private long useAndTorment(List<MapClient> clients, Nemesis nemesis, List<String> violations)
+    private long useAndTorment(List<Runnable> clients, Nemesis nemesis, List<String> violations)
             throws IOException, InterruptedException {
-        try (Clients atWork = new Clients(clients, settings.keys(), everyNs(clients.size()))) {
+        try (Clients atWork = new Clients(clients, everyNs(clients.size()))) {
             atWork.start();
-            narrator.say("%d clients use %d keys of a map", clients.size(), settings.keys());
+            narrator.say("%d clients %s", clients.size(), workload.label());
             torment(nemesis, violations);
             long endNs = calls.nowNs();
             atWork.end();
@@ -146,12 +151,11 @@ final class ChaosRun {
         return 1_000_000_000L * clients / settings.operationsPerSecond();
     }
 
-    /** A member of a program that uses the map itself. */
+    /** A member of a program that is a client itself. */
     private Member replica() throws IOException {
         Certificates certificates = surroundings.certificates();
         RaftOptions options = settings.raft().ephemeral().readReplica();
-        return ReplicatedMap.register(
-                        certificates == null ? options.insecure() : options.tls(certificates.ofReplica()), MAP)
+        return workload.register(certificates == null ? options.insecure() : options.tls(certificates.ofReplica()))
                 .join(surroundings.network().ownAddress(), addresses());
     }
 
@@ -159,20 +163,15 @@ final class ChaosRun {
         return cluster.members().stream().map(MemberProcess::address).toList();
     }
 
-    private List<MapClient> clients(Member replica) {
-        List<MapClient> clients = new ArrayList<>();
-        clients.add(client(0, ReplicatedMap.of(replica, MAP)));
+    private List<Runnable> clients(Member replica) {
+        List<Runnable> clients = new ArrayList<>();
+        clients.add(workload.client(replica));
         for (int i = 1; i <= settings.clients(); i++) {
             PandoClient connection = cluster.clientOf(i);
             connections.add(connection);
-            clients.add(client(i, ReplicatedMap.of(connection, MAP)));
+            clients.add(workload.client(i, connection));
         }
         return clients;
-    }
-
-    private MapClient client(int number, ReplicatedMap map) {
-        return new MapClient(
-                number, map, settings.reads(), new Random(settings.seed() * 31 + number), calls, lastValue);
     }
 
     private Nemesis nemesis(Availability availability) {
@@ -201,18 +200,12 @@ final class ChaosRun {
     }
 
     /** Every member answers for itself: what it has is judged with the rest. */
-    private void readThroughAll(List<String> violations) {
-        narrator.say("reading all keys through each member");
+    private void readThroughAll(List<String> violations) throws InterruptedException {
+        narrator.say("reading everything through each member");
         int number = settings.clients() + 1;
         for (MemberProcess member : cluster.members()) {
             try (PandoClient connection = cluster.connectTo(member)) {
-                MapClient client = client(number++, ReplicatedMap.of(connection, MAP));
-                for (int key = 0; key < settings.keys(); key++) {
-                    if (client.read(MapClient.key(key)).outcome() != MapCall.Outcome.OK) {
-                        violations.add("%s did not say what key %s has although nothing is in its way any more"
-                                .formatted(member, MapClient.key(key)));
-                    }
-                }
+                workload.readThrough(member.toString(), number++, connection);
             } catch (RaftException e) {
                 violations.add("%s lets no client in although nothing is in its way any more: %s"
                         .formatted(member, e.getMessage()));

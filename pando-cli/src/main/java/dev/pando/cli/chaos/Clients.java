@@ -8,19 +8,18 @@ import org.jspecify.annotations.Nullable;
 /** Clients at work, each on a thread of its own and at a steady rate, not all at once. What one can't do in time it leaves out. */
 final class Clients implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
-    private final int keys;
     private final long everyNs;
     private volatile boolean ended;
     private volatile @Nullable Throwable failure;
 
     /**
-     * @param keys that all of them use
+     * @param clients each makes one step when it is run
      * @param everyNs how long after the beginning of a step each begins the next, at the least
      */
-    Clients(List<MapClient> clients, int keys, long everyNs) {
-        this.keys = keys;
+    Clients(List<Runnable> clients, long everyNs) {
+
         this.everyNs = everyNs;
-        for (MapClient client : clients) {
+        for (Runnable client : clients) {
             long delayNs = everyNs * threads.size() / clients.size();
             Thread thread = new Thread(() -> run(client, delayNs), "chaos-client-" + threads.size());
             thread.setDaemon(true);
@@ -32,12 +31,12 @@ final class Clients implements AutoCloseable {
         threads.forEach(Thread::start);
     }
 
-    private void run(MapClient client, long delayNs) {
+    private void run(Runnable client, long delayNs) {
         try {
             TimeUnit.NANOSECONDS.sleep(delayNs);
             while (!ended) {
                 long nextNs = System.nanoTime() + everyNs;
-                client.step(keys);
+                client.run();
                 TimeUnit.NANOSECONDS.sleep(Math.max(0, nextNs - System.nanoTime()));
             }
         } catch (InterruptedException e) {

@@ -13,16 +13,21 @@ import java.nio.file.StandardOpenOption;
  */
 final class Disks {
     /** Some times what a member needs for its log, a snapshot and the next one. */
-    private static final String SIZE = "16m";
+    private static final long BASE_BYTES = 16 << 20;
 
     private static final String FILLER = "filler";
     private static final int LARGE_PIECE_BYTES = 64 << 10;
     private static final int SMALL_PIECE_BYTES = 4 << 10;
 
     private final Path folder;
+    private final long bytes;
 
-    /** @param folder for them; is made */
-    Disks(Path folder) {
+    /**
+     * @param folder for them; is made
+     * @param keptBytes that a log which nobody compacts needs besides
+     */
+    Disks(Path folder, long keptBytes) {
+        this.bytes = BASE_BYTES + keptBytes;
         this.folder = folder;
     }
 
@@ -30,7 +35,7 @@ final class Disks {
     Path data(int number) throws IOException {
         Path disk = Files.createDirectories(disk(number));
         try {
-            Commands.run("mount", "-t", "tmpfs", "-o", "size=" + SIZE, "tmpfs", disk.toString());
+            Commands.run("mount", "-t", "tmpfs", "-o", "size=" + bytes, "tmpfs", disk.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(e);

@@ -8,10 +8,10 @@ final class Gap {
     private Gap() {}
 
     /** The longest between two of them; zero if there are fewer. */
-    static Duration longest(Collection<MapCall> calls) {
+    static Duration longest(Collection<? extends Call> calls) {
         long[] ends = calls.stream()
-                .filter(MapCall::isAcknowledgedWrite)
-                .mapToLong(MapCall::endNs)
+                .filter(Call::isAcknowledgedWrite)
+                .mapToLong(Call::endNs)
                 .sorted()
                 .toArray();
         long longest = 0;

@@ -23,7 +23,8 @@ record MapCall(
         long version,
         long startNs,
         long endNs,
-        Outcome outcome) {
+        Outcome outcome)
+        implements Call {
     static final long ABSENT = 0;
 
     /** As a version: the answer says nothing of it, or there was none. */
@@ -39,23 +40,13 @@ record MapCall(
         CAS
     }
 
-    /** What the client knows. */
-    enum Outcome {
-        /** It was done. */
-        OK,
-        /** It was not done, and will not be. */
-        FAIL,
-        /** It may have been done, or may be yet. */
-        UNKNOWN
-    }
-
-    /** Whether a write was acknowledged. */
-    boolean isAcknowledgedWrite() {
+    @Override
+    public boolean isAcknowledgedWrite() {
         return kind != Kind.READ && outcome == Outcome.OK;
     }
 
-    /** A line of {@code --history}. */
-    ObjectNode json() {
+    @Override
+    public ObjectNode json() {
         ObjectNode line = Json.object();
         line.put("client", client);
         line.put("op", kind.name().toLowerCase(Locale.ROOT));
@@ -69,7 +60,7 @@ record MapCall(
         }
         line.put("start", startNs);
         line.put("end", endNs);
-        line.put("result", outcome.name().toLowerCase(Locale.ROOT));
+        line.put("result", outcome.label());
         return line;
     }
 

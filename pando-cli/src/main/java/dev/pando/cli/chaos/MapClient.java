@@ -2,8 +2,8 @@ package dev.pando.cli.chaos;
 
 import dev.pando.Consistency;
 import dev.pando.RaftException;
+import dev.pando.cli.chaos.Call.Outcome;
 import dev.pando.cli.chaos.MapCall.Kind;
-import dev.pando.cli.chaos.MapCall.Outcome;
 import dev.pando.recipes.MapUpdate;
 import dev.pando.recipes.MapValue;
 import dev.pando.recipes.ReplicatedMap;
@@ -80,7 +80,7 @@ final class MapClient {
             long version = map.put(key, bytes(value));
             ended(Kind.PUT, key, value, MapCall.ABSENT, version, start, Outcome.OK);
         } catch (RaftException e) {
-            ended(Kind.PUT, key, value, MapCall.ABSENT, MapCall.UNSAID, start, after(e));
+            ended(Kind.PUT, key, value, MapCall.ABSENT, MapCall.UNSAID, start, Outcome.after(e));
         }
     }
 
@@ -92,12 +92,8 @@ final class MapClient {
             Outcome outcome = update.done() ? Outcome.OK : Outcome.FAIL;
             ended(Kind.CAS, key, value, found.value(), update.version(), start, outcome);
         } catch (RaftException e) {
-            ended(Kind.CAS, key, value, found.value(), MapCall.UNSAID, start, after(e));
+            ended(Kind.CAS, key, value, found.value(), MapCall.UNSAID, start, Outcome.after(e));
         }
-    }
-
-    private static Outcome after(RaftException failure) {
-        return failure.mayHaveTakenEffect() ? Outcome.UNKNOWN : Outcome.FAIL;
     }
 
     private MapCall ended(Kind kind, String key, long value, long expected, long version, long start, Outcome outcome) {

@@ -3,7 +3,7 @@ package dev.pando.cli.chaos;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.cli.Json;
 import dev.pando.cli.TextTable;
-import dev.pando.cli.chaos.MapCall.Outcome;
+import dev.pando.cli.chaos.Call.Outcome;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.Map;
  * @param violations in one sentence each
  * @param tally of the calls
  * @param faults how often each was done
- * @param availability of the map while a majority was healthy
+ * @param availability of the cluster while a majority was healthy
  * @param longestGap without an acknowledged write, whatever the reason
  * @param took the whole run
  */
@@ -37,11 +37,11 @@ record Report(
     /** Calls by what came of them. */
     record Tally(long ok, long failed, long unknown) {
 
-        static Tally of(Collection<MapCall> calls) {
+        static Tally of(Collection<? extends Call> calls) {
             return new Tally(count(calls, Outcome.OK), count(calls, Outcome.FAIL), count(calls, Outcome.UNKNOWN));
         }
 
-        private static long count(Collection<MapCall> calls, Outcome outcome) {
+        private static long count(Collection<? extends Call> calls, Outcome outcome) {
             return calls.stream().filter(call -> call.outcome() == outcome).count();
         }
 

@@ -3,8 +3,8 @@ package dev.pando.cli.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.cli.chaos.Availability.Share;
+import dev.pando.cli.chaos.Call.Outcome;
 import dev.pando.cli.chaos.MapCall.Kind;
-import dev.pando.cli.chaos.MapCall.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -94,6 +94,29 @@ final class ChaosCommandTest {
         assertSound(result);
     }
 
+    @Test
+    void whatClientsAppendWhileMembersAreKilledIsReadByAllInOrderAndOnce() throws Exception {
+        Path history = folder.resolve("history");
+        int exitCode = cli.run(
+                "chaos",
+                "--workload=log",
+                "--minutes=0.1",
+                "--election-timeout=500ms",
+                "--network=relay",
+                "--faults=kill",
+                "--json",
+                "--history=" + history);
+
+        assertThat(exitCode).as(cli.err()).isZero();
+        JsonNode result = Json.parse(cli.out());
+        assertSound(result);
+        assertThat(result.path("faults").path("kill").asInt()).isPositive();
+        assertThat(Files.readAllLines(history))
+                .map(line -> Json.parse(line).path("op").asText())
+                .hasSize(result.path("operations").asInt())
+                .containsOnly("append");
+    }
+
     private static void assertSound(JsonNode result) {
         assertThat(result.path("violations").asInt(-1)).isZero();
         assertThat(result.path("members").asInt()).isEqualTo(3);
@@ -116,6 +139,8 @@ final class ChaosCommandTest {
                 "--members 2         | --members is 3 to 5, not 2",
                 "--members 6         | --members is 3 to 5, not 6",
                 "--clients 0         | --clients is 1 to 100, not 0",
+                "--workload queue    | --workload is map or log, not 'queue'",
+                "--workload log --minutes 60 | --workload log keeps all appends, 1000000 at most, not 1080000",
                 "--keys 0            | --keys is 1 to 10000, not 0",
                 "--operations-per-second 5 | --operations-per-second is 20 to 10000, not 5",
                 "--faults kill,boom  | there is no fault 'boom'; there are kill, pause, restart, membership, replace, partition, slow, full-disk, clock-jump, authority",

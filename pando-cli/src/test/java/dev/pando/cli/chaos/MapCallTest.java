@@ -3,8 +3,8 @@ package dev.pando.cli.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.pando.cli.chaos.Call.Outcome;
 import dev.pando.cli.chaos.MapCall.Kind;
-import dev.pando.cli.chaos.MapCall.Outcome;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package dev.pando.cli.chaos;
 
+import dev.pando.cli.chaos.Call.Outcome;
 import dev.pando.cli.chaos.MapCall.Kind;
-import dev.pando.cli.chaos.MapCall.Outcome;
 import dev.pando.testkit.oracle.Counterexample;
 import dev.pando.testkit.oracle.History;
 import dev.pando.testkit.oracle.Linearizability;
@@ -9,33 +9,33 @@ import dev.pando.testkit.oracle.Operation;
 import dev.pando.testkit.oracle.Result;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a correct map could have given its clients these answers: each key is held against the oracle of linearizability, and
  * each version is that of one value, which nobody puts twice.
- *
- * <p>What happened at the same nanosecond counts as having happened at once: it excuses more than it should, never less.
  */
-final class Judgement {
+final class MapJudgement {
     private final List<String> violations = new ArrayList<>();
 
-    private Judgement() {}
+    private MapJudgement() {}
 
     /** Looks at the calls of a run. */
-    static Judgement of(Collection<MapCall> calls) {
-        Judgement judgement = new Judgement();
+    static MapJudgement of(Collection<MapCall> calls) {
+        MapJudgement judgement = new MapJudgement();
         Map<Long, Long> values = judgement.valuesByVersion(calls);
         judgement.checkRefusals(calls, values);
         Map<String, List<MapCall>> byKey = new LinkedHashMap<>();
         calls.forEach(call ->
                 byKey.computeIfAbsent(call.key(), key -> new ArrayList<>()).add(call));
-        byKey.values().forEach(ofKey -> judgement.judge(history(ofKey, values)));
+        byKey.values()
+                .forEach(ofKey ->
+                        judgement.judge(Histories.of(ofKey, MapJudgement::operation, call -> answer(call, values))));
         return judgement;
     }
 
@@ -91,29 +91,6 @@ final class Judgement {
         return isRefusal ? values.get(call.version()) : null;
     }
 
-    /** That a call began, or was answered. */
-    private record Event(long atNs, boolean isEnd, int call) {}
-
-    private static History history(List<MapCall> calls, Map<Long, Long> values) {
-        List<Event> events = new ArrayList<>();
-        for (int i = 0; i < calls.size(); i++) {
-            events.add(new Event(calls.get(i).startNs(), false, i));
-            events.add(new Event(calls.get(i).endNs(), true, i));
-        }
-        events.sort(Comparator.comparingLong(Event::atNs).thenComparing(Event::isEnd));
-        History history = new History();
-        long[] ids = new long[calls.size()];
-        for (Event event : events) {
-            MapCall call = calls.get(event.call());
-            if (event.isEnd()) {
-                tellEnd(history, ids[event.call()], event.atNs(), call, values);
-            } else {
-                ids[event.call()] = history.invoke(call.client(), operation(call), event.atNs());
-            }
-        }
-        return history;
-    }
-
     private static Operation operation(MapCall call) {
         return switch (call.kind()) {
             case READ -> new Operation.Read(call.key());
@@ -122,19 +99,13 @@ final class Judgement {
         };
     }
 
-    private static void tellEnd(History history, long id, long atNs, MapCall call, Map<Long, Long> values) {
-        switch (call.outcome()) {
-            case OK -> history.completed(id, atNs, result(call));
-            case UNKNOWN -> history.unknown(id);
-            case FAIL -> {
-                Long held = heldInstead(call, values);
-                if (held != null && held != call.expected()) {
-                    history.completed(id, atNs, new Result.Found(held));
-                } else {
-                    history.failed(id);
-                }
-            }
+    private static Optional<Result> answer(MapCall call, Map<Long, Long> values) {
+        if (call.outcome() == Outcome.OK) {
+            return Optional.of(result(call));
         }
+        return Optional.ofNullable(heldInstead(call, values))
+                .filter(held -> held != call.expected())
+                .map(Result.Found::new);
     }
 
     private static Result result(MapCall call) {

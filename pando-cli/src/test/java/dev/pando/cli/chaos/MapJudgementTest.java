@@ -2,13 +2,13 @@ package dev.pando.cli.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.cli.chaos.Call.Outcome;
 import dev.pando.cli.chaos.MapCall.Kind;
-import dev.pando.cli.chaos.MapCall.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class JudgementTest {
+final class MapJudgementTest {
     private static final long NOTHING = MapCall.ABSENT;
 
     private final List<MapCall> calls = new ArrayList<>();
@@ -117,7 +117,7 @@ final class JudgementTest {
         unknown(Kind.PUT, 0, 10, NOTHING, 2);
         read(20, 30, 2, 101);
 
-        assertThat(Judgement.of(calls).violations()).containsExactly("version 101 of key k is that of 1 and of 2");
+        assertThat(MapJudgement.of(calls).violations()).containsExactly("version 101 of key k is that of 1 and of 2");
     }
 
     @Test
@@ -125,7 +125,7 @@ final class JudgementTest {
         put(0, 10, 1, 101);
         read(20, 30, 1, 150); // as if it had been put again
 
-        assertThat(Judgement.of(calls).violations())
+        assertThat(MapJudgement.of(calls).violations())
                 .containsExactly("value 1 of key k was put twice, as version 101 and as version 150");
     }
 
@@ -134,7 +134,7 @@ final class JudgementTest {
         put(0, 10, 1, 101);
         cas(20, 30, 1, 2, 101, Outcome.FAIL);
 
-        assertThat(Judgement.of(calls).violations())
+        assertThat(MapJudgement.of(calls).violations())
                 .containsExactly(
                         "client 3's compare-and-set of key k to 2 was refused, although the key held what it expected");
     }
@@ -142,7 +142,7 @@ final class JudgementTest {
     @Test
     void aCompareAndSetThatFoundNothingHasSeenThat() {
         cas(0, 10, NOTHING, 1, 0, Outcome.FAIL);
-        assertThat(Judgement.of(calls).violations())
+        assertThat(MapJudgement.of(calls).violations())
                 .containsExactly(
                         "client 3's compare-and-set of key k to 1 was refused, although the key held what it expected");
 
@@ -168,7 +168,7 @@ final class JudgementTest {
 
         read(20, 30, NOTHING, 0);
         calls.add(new MapCall(1, Kind.READ, "other", 1, NOTHING, 101, 40, 50, Outcome.OK));
-        assertThat(Judgement.of(calls).violations()).hasSize(2);
+        assertThat(MapJudgement.of(calls).violations()).hasSize(2);
     }
 
     private void put(long start, long end, long value, long version) {
@@ -188,11 +188,11 @@ final class JudgementTest {
     }
 
     private void assertSound() {
-        assertThat(Judgement.of(calls).violations()).isEmpty();
+        assertThat(MapJudgement.of(calls).violations()).isEmpty();
     }
 
     private void assertViolation(String part) {
-        assertThat(Judgement.of(calls).violations())
+        assertThat(MapJudgement.of(calls).violations())
                 .hasSize(1)
                 .allSatisfy(said -> assertThat(said).contains(part).contains("fits nowhere"));
     }
