@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 public record LogOptions(
         int segmentBytes, Executor background, RandomGenerator random, int highestLevel, int unfilledFrom) {
     /** From here on that is faster. With less a sync takes half as long again where the file's blocks are not there yet. */
-    public static final int UNFILLED_FROM = 48 << 10;
+    public static final int UNFILLED_FROM = 32 << 10;
 
     private static final int MIN_SEGMENT_BYTES = 8 << 10;
     private static final int DEFAULT_SEGMENT_BYTES = 32 << 20;

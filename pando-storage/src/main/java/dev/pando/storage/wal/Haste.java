@@ -2,8 +2,11 @@ package dev.pando.storage.wal;
 
 /** Whether the log gets much with each sync, of late. For the log writer. */
 final class Haste {
-    /** So many syncs are looked at together. */
+    /** So many syncs are looked at together, or fewer if they have much for all of them. */
     private static final int WINDOW = 64;
+
+    /** It lasts until syncs have less than this part of much: each time that it ends a whole file is filled, which holds up the log. */
+    private static final int UNTIL_SHARE = 3;
 
     private final long muchBytes;
     private long bytes;
@@ -17,8 +20,8 @@ final class Haste {
     void synced(long written) {
         bytes += written;
         syncs++;
-        if (syncs == WINDOW) {
-            isGreat = bytes >= muchBytes * WINDOW;
+        if (syncs == WINDOW || bytes >= muchBytes * WINDOW) {
+            isGreat = bytes >= muchBytes * WINDOW / (isGreat ? UNTIL_SHARE : 1);
             bytes = 0;
             syncs = 0;
         }
