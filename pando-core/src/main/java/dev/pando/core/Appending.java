@@ -63,8 +63,10 @@ final class Appending {
                     "The term became " + state.term() + " under the leader of " + leader.term + ".");
         }
         RaftLog log = state.log;
-        LogEntry.encodeAll(state.group, log.lastIndex() + 1, leader.term, timeMs(leader), proposal)
-                .forEach(log::append);
+        for (LogEntry entry :
+                LogEntry.encodeAll(state.group, log.lastIndex() + 1, leader.term, timeMs(leader), proposal)) {
+            log.append(entry);
+        }
         return log.lastIndex();
     }
 

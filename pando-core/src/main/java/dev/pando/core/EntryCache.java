@@ -1,8 +1,8 @@
 package dev.pando.core;
 
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +102,7 @@ final class EntryCache extends ByValue {
     /** Entries from {@code from} to {@code to}, all of which are here. */
     List<LogEntry> slice(long from, long to) {
         if (from > to) {
-            return List.of();
+            return Entries.NONE;
         }
         if (!contains(from) || !contains(to)) {
             throw new InvariantViolation("Entries %d to %d are wanted, %d to %d are in memory."
@@ -113,7 +113,7 @@ final class EntryCache extends ByValue {
         int untilWrap = Math.min(slice.length, entries.length - slot);
         System.arraycopy(entries, slot, slice, 0, untilWrap);
         System.arraycopy(entries, 0, slice, untilWrap, slice.length - untilWrap);
-        return Collections.unmodifiableList(Arrays.asList(slice));
+        return Entries.wrap(slice);
     }
 
     /** The last index of as many entries from {@code from} on as have {@code maxBytes} in all, but at least one. */

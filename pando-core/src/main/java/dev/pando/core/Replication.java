@@ -1,5 +1,6 @@
 package dev.pando.core;
 
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
@@ -163,7 +164,7 @@ final class Replication {
                 isSilent = false;
             }
             if (isSilent && isEmptyRequestDue(progress)) {
-                send(leader, progress, List.of());
+                send(leader, progress, Entries.NONE);
             }
         }
     }
@@ -219,7 +220,7 @@ final class Replication {
             progress.farewellRound = leader.round;
         }
         request(leader, progress, previous, entries);
-        progress.sent(last, bytes(entries), log.commitIndex());
+        progress.sent(last, Entries.bytesOf(entries), log.commitIndex());
     }
 
     /**
@@ -228,7 +229,7 @@ final class Replication {
      */
     private void sendToFetch(LeaderState leader, Progress progress) {
         progress.farewellRound = 0;
-        request(leader, progress, log.baseIndex(), List.of());
+        request(leader, progress, log.baseIndex(), Entries.NONE);
         boolean isRemoved = progress.removalIndex != 0 && progress.removalIndex <= log.commitIndex();
         state.outbox.send(
                 state.ballot,
@@ -277,13 +278,5 @@ final class Replication {
                         entries,
                         log.commitIndex(),
                         leader.round));
-    }
-
-    private static long bytes(List<LogEntry> entries) {
-        long bytes = 0;
-        for (LogEntry entry : entries) {
-            bytes += entry.length();
-        }
-        return bytes;
     }
 }

@@ -357,8 +357,9 @@ final class Appends {
         // What is in the log already is not appended again; its sender sees it applied.
         int repeated =
                 (int) Math.min(next - append.firstSequence(), append.payloads().size());
-        List<byte[]> fresh =
-                append.payloads().subList(repeated, append.payloads().size());
+        List<byte[]> fresh = repeated == 0
+                ? append.payloads()
+                : append.payloads().subList(repeated, append.payloads().size());
         if (fresh.isEmpty()) {
             return;
         }

@@ -2,6 +2,7 @@ package dev.pando.runtime;
 
 import dev.pando.ClosedException;
 import dev.pando.CompactedException;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
@@ -84,7 +85,7 @@ final class Delivery {
         if (listeners.get() == 0) {
             return; // who comes next reads from disk what was said now
         }
-        long bytes = bytes(entries);
+        long bytes = Entries.bytesOf(entries);
         if (queuedBytes.get() + bytes > MAX_QUEUED_BYTES) {
             loop.execute(() -> advance(last, durableIndex));
             return;
@@ -204,14 +205,6 @@ final class Delivery {
                 covered);
     }
 
-    static long bytes(List<LogEntry> entries) {
-        long bytes = 0;
-        for (LogEntry entry : entries) {
-            bytes += entry.length();
-        }
-        return bytes;
-    }
-
     /** One listener's place in the log. */
     final class Feed {
         private final Sink sink;
@@ -280,7 +273,8 @@ final class Delivery {
                 return;
             }
             int count = (int) Math.min(entries.size(), lastIndex - next + 1);
-            hand(entries.subList(0, count), bytes(entries.subList(0, count)));
+            List<LogEntry> wanted = Entries.of(entries).subList(0, count);
+            hand(wanted, Entries.bytesOf(wanted));
             if (next > lastIndex || (credit > 0 && next <= applied)) {
                 // One chunk a turn, so that a listener far behind doesn't hold up the others.
                 pumping = true;

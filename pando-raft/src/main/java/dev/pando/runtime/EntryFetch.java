@@ -1,5 +1,6 @@
 package dev.pando.runtime;
 
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Server;
 import dev.pando.storage.LiveRepair;
@@ -54,7 +55,7 @@ final class EntryFetch implements RepairLink.Handler {
 
     private void take(List<LogEntry> more) {
         entries.addAll(more);
-        bytes += Delivery.bytes(more);
+        bytes += Entries.bytesOf(more);
         boolean isAll = missing.firstIndex() + entries.size() > missing.lastIndex();
         if (more.isEmpty() || bytes > mostBytes) {
             end(List.of());

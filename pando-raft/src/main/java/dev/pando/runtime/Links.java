@@ -1,6 +1,6 @@
 package dev.pando.runtime;
 
-import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
@@ -537,9 +537,7 @@ final class Links {
                 bytes += payload.length + 16;
             }
         } else if (packet instanceof Packet.Raft raft && raft.message() instanceof Message.AppendRequest request) {
-            for (LogEntry entry : request.entries()) {
-                bytes += entry.length();
-            }
+            bytes += Entries.bytesOf(request.entries());
         }
         return bytes;
     }

@@ -4,6 +4,7 @@ import dev.pando.core.Event;
 import dev.pando.core.HardState;
 import dev.pando.core.Ready;
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.message.Message;
 import dev.pando.storage.LogStore;
@@ -74,12 +75,7 @@ final class LogWriter {
             Ready.@Nullable Persist persist, @Nullable HardState hardState, List<Message> messages, long bytes) {
 
         static Work of(Ready.@Nullable Persist persist, List<Message> messages) {
-            long bytes = 0;
-            if (persist != null) {
-                for (LogEntry entry : persist.entries()) {
-                    bytes += entry.length();
-                }
-            }
+            long bytes = persist == null ? 0 : Entries.bytesOf(persist.entries());
             return new Work(persist, persist == null ? null : persist.hardState(), messages, bytes);
         }
 

@@ -211,7 +211,9 @@ final class Node {
 
     private void applied(List<LogEntry> entries) {
         witness.applies(core, entries);
-        entries.forEach(sessions::apply);
+        for (LogEntry entry : entries) {
+            sessions.apply(entry);
+        }
         observation.measurements().applied(entries);
         board.progressed();
         if (machines == null) {

@@ -1,7 +1,7 @@
 package dev.pando.runtime;
 
 import dev.pando.core.Ready;
-import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Entries;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +37,8 @@ final class WriteTimes {
         long entries = 0;
         long bytes = 0;
         for (Ready.Persist persist : persists) {
-            for (LogEntry entry : persist.entries()) {
-                entries++;
-                bytes += entry.length();
-            }
+            entries += persist.entries().size();
+            bytes += Entries.bytesOf(persist.entries());
         }
         write.end(entries, bytes);
     }

@@ -4,7 +4,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -80,7 +79,7 @@ public final class LogEntry {
      */
     public static List<LogEntry> encodeAll(long group, long firstIndex, long term, long timeMs, Proposal proposal) {
         List<byte[]> payloads = proposal.payloads();
-        List<LogEntry> entries = new ArrayList<>(payloads.size());
+        LogEntry[] entries = new LogEntry[payloads.size()];
         byte[] shared = {};
         int used = 0;
         for (int i = 0; i < payloads.size(); i++) {
@@ -91,20 +90,21 @@ public final class LogEntry {
             }
             LogEntry entry = new LogEntry(shared, used, length);
             entry.fill(group, firstIndex + i, term, timeMs, proposal, i);
-            entries.add(entry);
+            entries[i] = entry;
             used += length;
         }
-        return entries;
+        return Entries.wrap(entries);
     }
 
     /** Of the records from {@code first} on that share an array: none has to be kept for long because of many others. */
     private static int bytesTogether(List<byte[]> payloads, int first) {
         int bytes = HEADER_BYTES + payloads.get(first).length;
-        for (byte[] payload : payloads.subList(first + 1, payloads.size())) {
-            if (HEADER_BYTES + payload.length > MAX_SHARED_BYTES - bytes) {
+        for (int i = first + 1; i < payloads.size(); i++) {
+            int length = HEADER_BYTES + payloads.get(i).length;
+            if (length > MAX_SHARED_BYTES - bytes) {
                 break;
             }
-            bytes += HEADER_BYTES + payload.length;
+            bytes += length;
         }
         return bytes;
     }

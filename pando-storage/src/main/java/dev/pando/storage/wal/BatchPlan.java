@@ -3,6 +3,7 @@ package dev.pando.storage.wal;
 import dev.pando.core.HardState;
 import dev.pando.core.Ready;
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ record BatchPlan(
     static BatchPlan of(List<Ready.Persist> batch, LogEnd end, long term, long commitIndex, LongUnaryOperator termAt) {
         Sum sum = new Sum(end, term, commitIndex, termAt);
         batch.forEach(sum::add);
-        return new BatchPlan(sum.hardState, sum.restart, sum.cutFrom, sum.entries, sum.commitIndex);
+        return new BatchPlan(sum.hardState, sum.restart, sum.cutFrom, Entries.of(sum.entries), sum.commitIndex);
     }
 
     boolean changesLog() {
@@ -151,7 +152,9 @@ record BatchPlan(
         }
 
         private void append(List<LogEntry> more) {
-            more.forEach(this::follow);
+            for (LogEntry entry : more) {
+                follow(entry);
+            }
             if (entries.isEmpty()) {
                 entries = more;
                 areOwn = false;

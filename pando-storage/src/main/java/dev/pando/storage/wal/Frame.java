@@ -1,10 +1,10 @@
 package dev.pando.storage.wal;
 
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.InvalidEntryException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.UnknownEntryException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -30,33 +30,47 @@ record Frame(FrameHeader header, int crc, long offset, SegmentKey key, ByteBuffe
     }
 
     /**
-     * The entries from one index to another, as far as the frame has them; others aren't looked at.
+     * The entries from one index to another, as far as the frame has them; others aren't looked at. They share one array.
      *
      * @throws BadFrameException if one of them is damaged
      */
     List<LogEntry> entries(long from, long to) throws BadFrameException {
-        List<LogEntry> entries = new ArrayList<>();
-        int position = header.headLength();
-        for (int i = 0; i < header.count(); i++) {
-            int length = FrameHeader.recordLength(window, at, i);
-            long index = header.firstIndex() + i;
-            if (length < LogEntry.HEADER_BYTES || length > header.length() - position) {
-                throw new BadFrameException(offset, index, "the frame's directory doesn't fit its length.");
-            }
-            if (index >= from && index <= to) {
-                entries.add(entry(i, index, position, length));
-            }
-            position += length;
+        int first = (int) Math.min(header.count(), Math.max(0, from - header.firstIndex()));
+        int end = (int) Math.max(first, Math.min(header.count() - 1, to - header.firstIndex()) + 1);
+        int begin = skip(header.headLength(), 0, first);
+        byte[] records = new byte[skip(begin, first, end) - begin];
+        skip(begin + records.length, end, header.count());
+        window.get(at + begin, records);
+        LogEntry[] entries = new LogEntry[end - first];
+        int used = 0;
+        for (int i = 0; i < entries.length; i++) {
+            entries[i] = entry(first + i, begin + used, records, used);
+            used += entries[i].length();
         }
-        return entries;
+        return Entries.wrap(entries);
     }
 
-    private LogEntry entry(int i, long index, int position, int length) throws BadFrameException {
-        byte[] record = new byte[length];
-        window.get(at + position, record);
+    /** Where the records from one to before another end in the frame, if they begin at a position. */
+    private int skip(int position, int first, int end) throws BadFrameException {
+        int next = position;
+        for (int i = first; i < end; i++) {
+            int length = FrameHeader.recordLength(window, at, i);
+            if (length < LogEntry.HEADER_BYTES || length > header.length() - next) {
+                throw new BadFrameException(
+                        offset, header.firstIndex() + i, "the frame's directory doesn't fit its length.");
+            }
+            next += length;
+        }
+        return next;
+    }
+
+    /** The record that stands at a position of the frame, from its copy at {@code from} in {@code records}. */
+    private LogEntry entry(int i, int position, byte[] records, int from) throws BadFrameException {
+        long index = header.firstIndex() + i;
+        int length = FrameHeader.recordLength(window, at, i);
         LogEntry entry;
         try {
-            entry = LogEntry.decode(key.group(), record, 0, length);
+            entry = LogEntry.decode(key.group(), records, from, from + length);
         } catch (UnknownEntryException e) {
             throw BadFrameException.newer(offset + position, index, String.valueOf(e.getMessage()));
         } catch (InvalidEntryException e) {

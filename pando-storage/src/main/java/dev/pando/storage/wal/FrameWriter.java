@@ -1,5 +1,6 @@
 package dev.pando.storage.wal;
 
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
@@ -19,6 +20,7 @@ final class FrameWriter {
     private static final int MIN_BUFFER_BYTES = 64 << 10;
     private static final int MAX_BUFFER_BYTES = 4 << 20;
     private static final int BLOCK_BYTES = Disk.BLOCK_BYTES;
+    private static final byte[] ZEROS = new byte[BLOCK_BYTES];
 
     private final SegmentChain chain;
 
@@ -108,10 +110,7 @@ final class FrameWriter {
     }
 
     private void append(FrameType type, List<LogEntry> entries, Context context, LogEnd after) throws IOException {
-        int length = FrameHeader.headLength(entries.size());
-        for (LogEntry entry : entries) {
-            length += entry.length();
-        }
+        int length = FrameHeader.headLength(entries.size()) + (int) Entries.bytesOf(entries);
         FrameHeader header = new FrameHeader(
                 type,
                 length,
@@ -162,9 +161,7 @@ final class FrameWriter {
 
     private void putPadding(int bytes) throws IOException {
         makeRoom(bytes);
-        for (int i = 0; i < bytes; i++) {
-            buffer.put((byte) 0);
-        }
+        buffer.put(ZEROS, 0, bytes);
     }
 
     private static List<Long> configurationsIn(List<LogEntry> entries) {
@@ -207,10 +204,7 @@ final class FrameWriter {
         if (end == written) {
             return;
         }
-        int whole = (int) wholeBlocks(end);
-        while (buffer.position() < whole) {
-            buffer.put((byte) 0);
-        }
+        buffer.put(ZEROS, 0, (int) wholeBlocks(end) - end);
         segment.file().file().write(buffer.flip(), bufferOffset);
         int lastBlock = end & -BLOCK_BYTES;
         written = end - lastBlock;

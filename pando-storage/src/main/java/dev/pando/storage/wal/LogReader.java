@@ -1,5 +1,6 @@
 package dev.pando.storage.wal;
 
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
@@ -34,18 +35,18 @@ final class LogReader {
         while (next <= to) {
             List<LogEntry> more = readSpan(next, to);
             if (more.isEmpty()) {
-                return found;
+                break;
             }
             for (LogEntry entry : more) {
                 bytes += entry.length();
                 if (bytes > maxBytes && !found.isEmpty()) {
-                    return found;
+                    return Entries.of(found);
                 }
                 found.add(entry);
             }
             next += more.size();
         }
-        return found;
+        return Entries.of(found);
     }
 
     /** Entries from an index on, as far as one read goes; empty if the log has none. */

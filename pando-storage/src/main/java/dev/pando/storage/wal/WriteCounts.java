@@ -1,5 +1,6 @@
 package dev.pando.storage.wal;
 
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.LogStore;
 import java.util.List;
@@ -13,9 +14,7 @@ final class WriteCounts {
 
     synchronized void wrote(List<LogEntry> entries) {
         writes++;
-        for (LogEntry entry : entries) {
-            bytes += entry.length();
-        }
+        bytes += Entries.bytesOf(entries);
     }
 
     synchronized void synced() {

@@ -1,5 +1,6 @@
 package dev.pando.transport.codec;
 
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.InvalidEntryException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
@@ -144,11 +145,11 @@ public final class Input {
     /** Records of entries, not copied: each entry is a slice of the frame. */
     List<LogEntry> records() throws WireFormatException {
         int count = count(LogEntry.HEADER_BYTES, Integer.MAX_VALUE);
-        List<LogEntry> entries = new ArrayList<>(count);
+        LogEntry[] entries = new LogEntry[count];
         for (int i = 0; i < count; i++) {
-            entries.add(record());
+            entries[i] = record();
         }
-        return Collections.unmodifiableList(entries);
+        return Entries.wrap(entries);
     }
 
     private LogEntry record() throws WireFormatException {
