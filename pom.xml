@@ -381,7 +381,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- `mvn verify` only checks; `mvn spotless:apply` reformats. -->
+      <!-- `mvn verify` only checks; `mvn validate -Pformat` reformats. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -409,6 +409,27 @@
   </build>
 
   <profiles>
+    <!-- In place of spotless:apply, which fails at the modules that have no parent. -->
+    <profile>
+      <id>format</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>reformat</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>apply</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- What is published beside the jars, and the comparison with the last release: -Ppackages (docs/releasing.md). -->
     <profile>
       <id>packages</id>
