@@ -253,6 +253,12 @@ public final class ChaosCommand implements Callable<Integer> {
                 operationsPerSecond >= MIN_OPERATIONS_PER_SECOND && operationsPerSecond <= MAX_OPERATIONS_PER_SECOND,
                 "--operations-per-second is " + MIN_OPERATIONS_PER_SECOND + " to " + MAX_OPERATIONS_PER_SECOND
                         + ", not " + operationsPerSecond);
+        for (String ofMap : List.of("--keys", "--reads")) {
+            check(
+                    workload() == Workload.Kind.MAP
+                            || !spec.commandLine().getParseResult().hasMatchedOption(ofMap),
+                    ofMap + " is for --workload map: leave it out");
+        }
         Set<FaultKind> kinds = faults == null ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults);
         Duration time = Duration.ofMillis(
                 minutes.movePointRight(3).multiply(BigDecimal.valueOf(60)).longValue());

@@ -70,8 +70,8 @@ final class LogWorkload implements Workload {
 
     @Override
     public void readThrough(String member, int number, PandoClient connection) throws InterruptedException {
-        try (Listener all = connection.tail(1, false)) {
-            ofMembers.add(Listening.to(all, member).upTo(Long.MAX_VALUE));
+        try (Listener all = connection.tail(1, true)) {
+            ofMembers.add(Listening.to(all, member).upTo(lastAcknowledgedIndex.get()));
         }
     }
 

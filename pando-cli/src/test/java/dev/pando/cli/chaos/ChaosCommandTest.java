@@ -141,6 +141,7 @@ final class ChaosCommandTest {
                 "--clients 0         | --clients is 1 to 100, not 0",
                 "--workload queue    | --workload is map or log, not 'queue'",
                 "--workload log --minutes 60 | --workload log keeps all appends, 1000000 at most, not 1080000",
+                "--workload log --reads local | --reads is for --workload map",
                 "--keys 0            | --keys is 1 to 10000, not 0",
                 "--operations-per-second 5 | --operations-per-second is 20 to 10000, not 5",
                 "--faults kill,boom  | there is no fault 'boom'; there are kill, pause, restart, membership, replace, partition, slow, full-disk, clock-jump, authority",

@@ -32,7 +32,7 @@ final class MapCallTest {
                         {"client":2,"op":"cas","key":"k2","value":8,"expected":null,"start":15,"end":16,"result":"unknown"}
                         {"client":3,"op":"cas","key":"k1","value":9,"expected":7,"version":103,"start":17,"end":18,"result":"fail"}
                         """);
-        assertThat(calls.ended()).hasSize(5);
+        assertThat(calls.ended(MapCall.class)).hasSize(5);
     }
 
     @Test
