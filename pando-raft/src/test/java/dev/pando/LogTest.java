@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -19,6 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -422,23 +424,9 @@ final class LogTest {
                 }
                 executor.execute(task);
             };
-            member.log().publisher(1_000, full).subscribe(new Flow.Subscriber<>() {
-                @Override
-                public void onSubscribe(Flow.Subscription subscription) {
-                    subscribed.complete(subscription);
-                }
-
-                @Override
-                public void onNext(Entry item) {}
-
-                @Override
-                public void onError(Throwable throwable) {
-                    toldBy.complete(Thread.currentThread());
-                }
-
-                @Override
-                public void onComplete() {}
-            });
+            member.log()
+                    .publisher(1_000, full)
+                    .subscribe(new Ending(subscribed, failure -> toldBy.complete(Thread.currentThread())));
             Flow.Subscription subscription = subscribed.get(30, TimeUnit.SECONDS);
             executor.submit(() -> {}).get(); // it runs nothing any more
             refusals.set(1);
@@ -446,6 +434,50 @@ final class LogTest {
             assertThat(toldBy.get(30, TimeUnit.SECONDS)).isEqualTo(own);
             executor.shutdownNow();
         }
+    }
+
+    @Test
+    void anEndThatWaitsForItsExecutorIsToldBeforeTheMemberIsGone() throws Exception {
+        CompletableFuture<Throwable> told = new CompletableFuture<>();
+        try (Member member = Raft.options()
+                .dataDir(dir.resolve("small"))
+                .segmentBytes(8 << 10)
+                .start(":0")) {
+            List<Appended> all = member.log().appendAll(Collections.nCopies(20, new byte[2_000]));
+            member.log().compact(all.get(19).index(), List.of());
+            AtomicInteger tasks = new AtomicInteger();
+            CompletableFuture<Void> refused = new CompletableFuture<>();
+            Executor takesOne = task -> {
+                if (tasks.incrementAndGet() > 1) {
+                    refused.complete(null);
+                    throw new RejectedExecutionException();
+                }
+                task.run();
+            };
+            member.log().publisher(1, takesOne).subscribe(new Ending(new CompletableFuture<>(), told::complete));
+            refused.get(30, TimeUnit.SECONDS);
+        }
+        assertThat(told.get(30, TimeUnit.SECONDS)).isInstanceOf(CompactedException.class);
+    }
+
+    /** Asks for nothing, and waits for the end. */
+    private record Ending(CompletableFuture<Flow.Subscription> subscribed, Consumer<Throwable> told)
+            implements Flow.Subscriber<Entry> {
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            subscribed.complete(subscription);
+        }
+
+        @Override
+        public void onNext(Entry item) {}
+
+        @Override
+        public void onError(Throwable failure) {
+            told.accept(failure);
+        }
+
+        @Override
+        public void onComplete() {}
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +36,9 @@ final class Delivery {
 
     /** Those there are, and those that are about to be. */
     private final AtomicInteger listeners = new AtomicInteger();
+
+    /** Added to by any thread; taken from by this loop. */
+    private final List<Runnable> postponed = Collections.synchronizedList(new ArrayList<>());
 
     // What the node has said last. Written by its loop.
     private volatile long saidApplied;
@@ -127,9 +131,24 @@ final class Delivery {
         }
     }
 
-    /** Nothing comes any more, and this loop closes. Called by any thread. */
-    boolean hasEnded() {
-        return ended != null;
+    /**
+     * Runs a task on this loop after a while, or when everybody's feed has ended if that is sooner. Called by any thread.
+     *
+     * @return false if it is too late for that
+     */
+    boolean postpone(long delayNanos, Runnable task) {
+        synchronized (postponed) {
+            if (ended != null) {
+                return false;
+            }
+            postponed.add(task);
+        }
+        loop.schedule(delayNanos, () -> {
+            if (postponed.remove(task)) {
+                task.run();
+            }
+        });
+        return true;
     }
 
     /** Everybody's feed ends. Called by any thread. */
@@ -141,6 +160,9 @@ final class Delivery {
             feeds.clear();
             listeners.addAndGet(-all.size());
             all.forEach(feed -> guarded(() -> feed.sink.ended(why)));
+            while (!postponed.isEmpty()) {
+                guarded(postponed.remove(0));
+            }
         });
     }
 

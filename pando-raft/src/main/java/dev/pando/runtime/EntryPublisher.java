@@ -118,6 +118,10 @@ final class EntryPublisher implements Flow.Publisher<Entry> {
                 }
                 running = true;
             }
+            submit();
+        }
+
+        private void submit() {
             try {
                 executor.execute(this::drain);
             } catch (RuntimeException e) {
@@ -130,16 +134,9 @@ final class EntryPublisher implements Flow.Publisher<Entry> {
             boolean isGone = executor instanceof ExecutorService service && service.isShutdown();
             if (isGone || ++refusals == MOST_REFUSALS) {
                 cancel();
-                return;
-            }
-            if (delivery.hasEnded()) {
+            } else if (!delivery.postpone(AGAIN_NANOS, this::submit)) {
                 drain(); // here: there is no other chance
-                return;
             }
-            synchronized (this) {
-                running = false;
-            }
-            delivery.loop().schedule(AGAIN_NANOS, this::wake);
         }
 
         private void drain() {
