@@ -57,11 +57,16 @@ public record Status(
     }
 
     /**
-     * How many of the voters may be lost so that the others still commit: none of one or two, one of three or four. While
-     * several voters change at once it may be fewer.
+     * How many of the voters may be lost so that the others still commit: none of one or two, one of three or four, less those that
+     * are known to be unreachable already, which only a leader's status says. While several voters change at once it may be fewer.
      */
     public int spareVoters() {
-        return Math.max(0, Members.of(this).roster().voters().size() - 1) / 2;
+        int ofAll = (Members.of(this).roster().voters().size() - 1) / 2;
+        long lost = members.stream()
+                .filter(member ->
+                        member.role().equals("voter") && member.state().equals("unreachable"))
+                .count();
+        return (int) Math.max(0, ofAll - lost);
     }
 
     /**

@@ -136,7 +136,7 @@ final class StatusReport {
 
     private static String mayLose(int voters) {
         if (voters == 0) {
-            return "no voter: all of them are needed";
+            return "no voter: all that answer are needed";
         }
         return voters == 1 ? "any 1 voter" : "any " + voters + " voters";
     }

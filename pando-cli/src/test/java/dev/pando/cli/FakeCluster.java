@@ -70,6 +70,7 @@ public final class FakeCluster implements Library {
     Runnable onStatus = () -> {};
 
     String thirdRole = "learner";
+    String otherState = "unreachable";
 
     /** The highest protocol level that the leader knows. */
     int highestLevel = 1;
@@ -136,8 +137,8 @@ public final class FakeCluster implements Library {
         List<Status.MemberStatus> members = new ArrayList<>();
         members.add(new Status.MemberStatus(
                 MEMBER, "127.0.0.1:10240", role(MEMBER, leader), "ok", log.size(), 0, 0, 0, highestLevel));
-        members.add(new Status.MemberStatus(
-                OTHER, "127.0.0.1:10241", role(OTHER, leader), "unreachable", -1, -1, -1, -1, -1));
+        members.add(
+                new Status.MemberStatus(OTHER, "127.0.0.1:10241", role(OTHER, leader), otherState, -1, -1, -1, -1, -1));
         if (third != null) {
             members.add(new Status.MemberStatus(third, "host:10242", thirdRole, "catching-up", 1, 1, 2, 700, 1));
         }

@@ -42,7 +42,18 @@ final class StatusCommandTest {
     }
 
     @Test
+    void threeVotersOfWhichOneIsGoneSpareNone() {
+        cluster.third = new MemberId(1, 3);
+        cluster.thirdRole = "voter";
+
+        assertThat(cli.run("status", "--via", "h:1")).isZero();
+
+        assertThat(cli.out()).contains("\nmay lose    no voter: all that answer are needed\n");
+    }
+
+    @Test
     void threeVotersSpareOne() {
+        cluster.otherState = "ok";
         cluster.third = new MemberId(1, 3);
         cluster.thirdRole = "voter";
 
@@ -87,7 +98,7 @@ final class StatusCommandTest {
                         leader      1a2b3c4d (127.0.0.1:10240)
                         committed   2 of 2
                         can commit  yes
-                        may lose    no voter: all of them are needed
+                        may lose    no voter: all that answer are needed
                         protocol    level 1
 
                         member    address          role    state        match  lag  heard  round trip
