@@ -1,6 +1,6 @@
 package dev.pando;
 
-/** A write or a sync failed, and the member has stopped: what was not yet acknowledged may or may not be durable. See to the disk, then resume. */
+/** A write or a sync failed, or something stored is damaged that is needed, and the member has stopped: what was not yet acknowledged may or may not be durable. See to the disk, then resume. */
 public final class StorageFailedException extends RaftException {
     private static final long serialVersionUID = 1L;
 

@@ -11,7 +11,8 @@ public enum ExitCode {
     UNKNOWN(3, "nobody said how it ended: it may have come about, once, or may still"),
     UNREACHABLE(4, "no member or no leader answered: try again"),
     REMOVED(5, "the member was removed from its cluster by others, or its data is that of a removed member"),
-    STORAGE(6, "a write or a sync failed and the member stopped: see to the disk, then resume");
+    STORAGE(6, "a write or a sync failed and the member stopped: see to the disk, then resume"),
+    DAMAGED(7, "the member needs something stored that is damaged, and stopped: resume it, and it mends that first");
 
     private final int code;
     private final String meaning;

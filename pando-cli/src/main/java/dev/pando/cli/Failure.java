@@ -6,6 +6,7 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.StorageFailedException;
+import dev.pando.storage.CorruptLogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -60,7 +61,7 @@ public record Failure(ExitCode exitCode, String message) {
             return ExitCode.REMOVED;
         }
         if (error instanceof StorageFailedException) {
-            return ExitCode.STORAGE;
+            return error.getCause() instanceof CorruptLogException ? ExitCode.DAMAGED : ExitCode.STORAGE;
         }
         return error instanceof IllegalArgumentException ? ExitCode.USAGE : ExitCode.FAILED;
     }

@@ -12,6 +12,7 @@ import dev.pando.RaftOptions;
 import dev.pando.RemovedException;
 import dev.pando.StartException;
 import dev.pando.StorageFailedException;
+import dev.pando.storage.CorruptLogException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -226,6 +227,10 @@ final class MemberCommandTest {
         assertThat(runStoppedBy(new StorageFailedException("The disk failed; see to it, then resume.")))
                 .isEqualTo(6);
         assertThat(cli.err()).isEqualTo("pando start: The disk failed; see to it, then resume.\n");
+
+        CorruptLogException rot = new CorruptLogException(Path.of("1.log"), 4096, 7, "it has rotted.");
+        assertThat(runStoppedBy(new StorageFailedException("It is damaged.", rot)))
+                .isEqualTo(7);
 
         assertThat(runStoppedBy(new IllegalStateException("invariant"))).isEqualTo(1);
         assertThat(cli.err())
