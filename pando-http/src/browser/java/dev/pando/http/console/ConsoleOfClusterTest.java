@@ -10,6 +10,7 @@ import com.microsoft.playwright.Response;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.pando.Member;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -24,12 +25,13 @@ final class ConsoleOfClusterTest {
     Path dir;
 
     @Test
-    void theLeaderIsClosedWhileThePageWatchesAndItGoesOnAndGivesAnOrder() {
-        try (ServedCluster cluster = new ServedCluster(dir);
+    void theLeaderIsKilledWhileThePageWatchesAndItGoesOnAndGivesAnOrder() throws IOException {
+        try (SeedProcess seed = new SeedProcess(dir);
+                ServedCluster cluster = new ServedCluster(dir, seed);
                 Chromium chromium = new Chromium()) {
-            Member former = cluster.leader();
-            Member watched = cluster.followers().get(0);
-            Member other = cluster.followers().get(1);
+            String former = name(seed.address());
+            Member watched = cluster.member(0);
+            Member other = cluster.member(1);
             Page page = chromium.blank(1280, 900, ColorScheme.LIGHT);
             page.addInitScript(COUNT_SHIFTS);
             Response response = Objects.requireNonNull(page.navigate(cluster.console(watched)));
@@ -40,9 +42,9 @@ final class ConsoleOfClusterTest {
             assertThat(page.locator("#entries .payload").last()).containsText(Pattern.compile("^order \\d+$"));
             chartsGoOn(page);
 
-            former.close();
+            seed.kill();
 
-            assertThat(page.locator("#verdict h1")).hasText(name(former) + " is silent");
+            assertThat(page.locator("#verdict h1")).hasText(former + " is silent");
             assertThat(condition(page, former)).hasText(Pattern.compile("^silent"));
             assertThat(page.locator("#grove [data-role=leader]")).hasCount(1);
             assertThat(succession(page, watched, other)).isVisible();
@@ -54,7 +56,7 @@ final class ConsoleOfClusterTest {
             page.getByRole(AriaRole.DIALOG).getByText("Make leader").click();
 
             assertThat(page.locator("#news")).hasText(name(next) + " leads.");
-            assertThat(condition(page, next)).hasText("leads");
+            assertThat(condition(page, name(next))).hasText("leads");
             assertThat(next.term().leader()).contains(next.self());
             assertThat((double) Objects.requireNonNull(page.evaluate("window.shifted"))).isLessThan(0.01);
             assertThat(chromium.complaints()).isEmpty();
@@ -79,9 +81,9 @@ final class ConsoleOfClusterTest {
                 .first();
     }
 
-    private static Locator condition(Page page, Member member) {
+    private static Locator condition(Page page, String name) {
         return page.locator("#grove .member")
-                .filter(new Locator.FilterOptions().setHasText(name(member)))
+                .filter(new Locator.FilterOptions().setHasText(name))
                 .locator(".condition");
     }
 

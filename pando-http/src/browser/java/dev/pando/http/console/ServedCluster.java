@@ -20,10 +20,24 @@ final class ServedCluster implements AutoCloseable {
     private final CompletableFuture<Void> appending;
     private volatile boolean isResting;
 
+    /** All in this process. */
     ServedCluster(Path dir) {
-        members.add(Raft.options().dataDir(dir.resolve("0")).start(":0"));
+        this(dir, Raft.options().dataDir(dir.resolve("0")).start(":0"));
+    }
+
+    /** Two in this process, which are all that the methods here speak of. */
+    ServedCluster(Path dir, SeedProcess seed) {
+        this(dir, List.of(), seed.address());
+    }
+
+    private ServedCluster(Path dir, Member seed) {
+        this(dir, List.of(seed), address(seed));
+    }
+
+    private ServedCluster(Path dir, List<Member> here, String seed) {
+        members.addAll(here);
         for (int i = 1; i < 3; i++) {
-            members.add(Raft.options().dataDir(dir.resolve("" + i)).join(":0", List.of(address(members.get(0)))));
+            members.add(Raft.options().dataDir(dir.resolve("" + i)).join(":0", List.of(seed)));
         }
         members.forEach(member -> servers.add(HttpServer.start(member, ":0")));
         client = PandoClient.connect(members.stream().map(ServedCluster::address).toList());
@@ -54,8 +68,11 @@ final class ServedCluster implements AutoCloseable {
     }
 
     List<Member> followers() {
-        Member leader = leader();
-        return members.stream().filter(member -> member != leader).toList();
+        return members.stream().filter(member -> !leads(member)).toList();
+    }
+
+    Member member(int number) {
+        return members.get(number);
     }
 
     /** Where a member's console is. */
@@ -65,7 +82,11 @@ final class ServedCluster implements AutoCloseable {
 
     /** What the console calls a member. */
     static String name(Member member) {
-        return address(member).substring(address(member).lastIndexOf(':'));
+        return name(address(member));
+    }
+
+    static String name(String address) {
+        return address.substring(address.lastIndexOf(':'));
     }
 
     private static String address(Member member) {
