@@ -57,7 +57,7 @@ final class AllCommand implements Callable<Integer> {
     private int repetitions;
 
     /** On two cores the JIT compiler is busy for so long, and would be what is measured. */
-    @Option(names = "--warmup", defaultValue = "12", description = "Seconds before each run. Default: 12.")
+    @Option(names = "--warmup", defaultValue = "16", description = "Seconds before each run. Default: 16.")
     private double warmUp;
 
     @Option(names = "--seconds", defaultValue = "2", description = "That each setting is measured for. Default: 2.")

@@ -1,5 +1,8 @@
 package dev.pando.compare;
 
+import java.util.concurrent.Future;
+import java.util.function.LongPredicate;
+import java.util.List;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.Random;
@@ -20,6 +23,7 @@ final class LoadGenerator {
     /** In the open loop too, so that what can't keep up does not run out of memory first. */
     private static final int MOST_OUTSTANDING = 1 << 13;
 
+    private static final List<Integer> WARM_UP_IN_FLIGHT = List.of(16, 256);
     private static final int PAYLOADS = 1024;
     private static final int STALLED_SECONDS = 30;
     private static final long SETTLING_SECONDS = 1;
@@ -69,11 +73,16 @@ final class LoadGenerator {
         drain(permits, inFlight);
     }
 
-    /** Appends for some time, and measures nothing. */
-    void warmUp(int inFlight, double seconds) throws InterruptedException {
-        Semaphore permits = new Semaphore(inFlight);
-        closedLoop(permits, seconds);
-        drain(permits, inFlight);
+    /**
+     * Appends for some time, and measures nothing. First with few in flight: what a library does once for each batch is compiled only after some
+     * ten thousand of them, which take half a minute where they are large.
+     */
+    void warmUp(double seconds) throws InterruptedException {
+        for (int inFlight : WARM_UP_IN_FLIGHT) {
+            Semaphore permits = new Semaphore(inFlight);
+            closedLoop(permits, seconds / WARM_UP_IN_FLIGHT.size());
+            drain(permits, inFlight);
+        }
     }
 
     /** Closed loop; the first second is not measured. */
@@ -89,9 +98,18 @@ final class LoadGenerator {
     /** Open loop; the first second is not measured. */
     ObjectNode open(int perSecond, double seconds) throws InterruptedException {
         Semaphore permits = new Semaphore(MOST_OUTSTANDING);
-        openLoop(permits, perSecond, SETTLING_SECONDS);
+        openLoop(permits, perSecond, begun -> begun < SETTLING_SECONDS * perSecond);
+        return open(permits, perSecond, begun -> begun < seconds * perSecond);
+    }
+
+    /** Open loop, measured from now until something else is done. */
+    ObjectNode openUntil(int perSecond, Future<?> end) throws InterruptedException {
+        return open(new Semaphore(MOST_OUTSTANDING), perSecond, begun -> !end.isDone());
+    }
+
+    private ObjectNode open(Semaphore permits, int perSecond, LongPredicate goesOn) throws InterruptedException {
         ObjectNode figures = Json.object().put("rate", perSecond);
-        measure(figures, () -> openLoop(permits, perSecond, seconds));
+        measure(figures, () -> openLoop(permits, perSecond, goesOn));
         // What was due in time counts, whenever it ends.
         drain(permits, MOST_OUTSTANDING);
         return percentiles(figures);
@@ -131,10 +149,9 @@ final class LoadGenerator {
         }
     }
 
-    private void openLoop(Semaphore permits, int perSecond, double seconds) throws InterruptedException {
+    private void openLoop(Semaphore permits, int perSecond, LongPredicate goesOn) throws InterruptedException {
         long begin = System.nanoTime();
-        long count = (long) (seconds * perSecond);
-        for (long i = 0; i < count; i++) {
+        for (long i = 0; goesOn.test(i); i++) {
             long due = begin + i * SECOND / perSecond;
             for (long now; (now = System.nanoTime()) < due; ) {
                 LockSupport.parkNanos(due - now);

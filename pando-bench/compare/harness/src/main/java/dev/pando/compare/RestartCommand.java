@@ -34,8 +34,8 @@ final class RestartCommand implements Callable<Integer> {
 
     @Option(
             names = "--rate",
-            description = "So many more are due each second while it catches up, and for as long before it was stopped:"
-                    + " p99_before_us and p99_us. Default: none.")
+            description = "So many more are due each second while it catches up, and for 5 s afterwards:"
+                    + " p99_us and p99_after_us. Default: none.")
     private int rate;
 
     @Override
@@ -45,7 +45,6 @@ final class RestartCommand implements Callable<Integer> {
             long before = whileDown ? BEFORE : entries;
             load.append(before, inFlight);
             group.settle(before);
-            ObjectNode undisturbed = rate > 0 ? load.open(rate, SECONDS) : Json.object();
             int follower = group.aFollower();
             group.stop(follower);
             if (whileDown) {
@@ -55,7 +54,7 @@ final class RestartCommand implements Callable<Integer> {
                     options.header(whileDown ? "catchup" : "restart").put("entries", entries);
             if (rate > 0) {
                 catchUpUnderLoad(group, follower, load, result);
-                result.set("p99_before_us", undisturbed.get("p99_us"));
+                result.set("p99_after_us", load.open(rate, SECONDS).get("p99_us"));
             } else {
                 group.startAgain(follower, load.acked(), result);
             }
@@ -73,7 +72,7 @@ final class RestartCommand implements Callable<Integer> {
                 group.startAgain(follower, missing, figures);
                 return figures;
             });
-            ObjectNode meanwhile = load.open(rate, SECONDS);
+            ObjectNode meanwhile = load.openUntil(rate, started);
             meanwhile.remove("entries"); // here those that were missing
             result.setAll(meanwhile);
             result.setAll(started.get());

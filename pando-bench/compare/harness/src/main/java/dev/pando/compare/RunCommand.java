@@ -14,8 +14,6 @@ import picocli.CommandLine.Option;
                 "Throughput and latency: a closed loop for each of --in-flight, or an open loop for each of --rate, in"
                         + " one JVM, in this order.")
 final class RunCommand implements Callable<Integer> {
-    private static final int WARM_UP_IN_FLIGHT = 256;
-
     @Mixin
     private GroupOptions options = new GroupOptions();
 
@@ -29,7 +27,7 @@ final class RunCommand implements Callable<Integer> {
             names = "--warmup",
             defaultValue = "5",
             description =
-                    "Seconds with 256 in flight before, whatever is measured then, so that the JIT compiler sees enough"
+                    "Seconds with 16, then 256 in flight before, whatever is measured then, so that the JIT compiler sees enough"
                             + " calls. Default: 5.")
     private double warmUp;
 
@@ -43,7 +41,7 @@ final class RunCommand implements Callable<Integer> {
         }
         try (Group group = options.start(Scratch.create())) {
             LoadGenerator load = group.load();
-            load.warmUp(WARM_UP_IN_FLIGHT, warmUp);
+            load.warmUp(warmUp);
             for (int each : inFlight) {
                 emit("run", load.closed(each, seconds), group, load);
             }
