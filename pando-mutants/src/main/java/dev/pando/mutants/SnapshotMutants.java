@@ -111,7 +111,7 @@ final class SnapshotMutants {
                     "What came of a snapshot before a crash is fetched again.",
                     STORAGE.edit(
                             "snapshot/SnapshotFiles",
-                            "before = Incoming.resume(disk, folder, group, snapshot, syncBytes());",
+                            "before = Incoming.resume(disk, folder, group, snapshot, syncBytes(), options.notices());",
                             "before = null;")),
             Mutant.of(
                     "l10-who-has-no-snapshot-is-asked-again",

@@ -6,29 +6,33 @@ import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import java.io.IOException;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Who this member is, kept on disk: saved on the writer's loop whenever it changes. Its methods are called by the node's
  * loop, {@link #cluster} by any thread.
  */
 final class IdentityKeeper {
-    private static final Logger LOG = LoggerFactory.getLogger(IdentityKeeper.class);
-
     private final Loop node;
     private final Loop writer;
     private final DataDirectory directory;
+    private final MemberLog log;
     private final Consumer<IOException> onFailure;
 
     private volatile Identity identity;
 
     IdentityKeeper(
-            Loop node, Loop writer, DataDirectory directory, Identity identity, Consumer<IOException> onFailure) {
+            Loop node,
+            Loop writer,
+            DataDirectory directory,
+            Identity identity,
+            MemberLog log,
+            Consumer<IOException> onFailure) {
         this.node = node;
         this.writer = writer;
         this.directory = directory;
         this.identity = identity;
+        this.log = log;
         this.onFailure = onFailure;
     }
 
@@ -68,7 +72,9 @@ final class IdentityKeeper {
         save(
                 identity.withState(Identity.State.LACKING),
                 () -> {},
-                full -> LOG.error(
+                full -> log.say(
+                        Level.ERROR,
+                        null,
                         "Never resume the member in {}: it lacks entries that it had acknowledged, and there was no room to note that. {}",
                         directory.path(),
                         full.getMessage()));

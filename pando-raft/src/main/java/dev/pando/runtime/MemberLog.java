@@ -1,7 +1,7 @@
 package dev.pando.runtime;
 
 import dev.pando.core.membership.MemberId;
-import java.util.function.LongSupplier;
+import dev.pando.storage.Notices;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,26 +15,35 @@ import org.slf4j.spi.LoggingEventBuilder;
  *
  * <p>An error has stopped something; a warning asks somebody to look at it; the rest is what has happened to the cluster.
  */
-final class MemberLog {
+final class MemberLog implements Notices {
     private static final Logger LOG = LoggerFactory.getLogger("dev.pando.Member");
 
-    private final String member;
-    private final long group;
-    private final LongSupplier term;
+    /** Until its data has been read. */
+    private static final String NOT_KNOWN = "?";
 
-    /** @param term asked by any thread */
-    MemberLog(MemberId member, long group, LongSupplier term) {
-        this.member = member.brief();
+    private final long group;
+    private volatile String member = NOT_KNOWN;
+    private volatile String term = NOT_KNOWN;
+
+    MemberLog(long group) {
         this.group = group;
-        this.term = term;
     }
 
-    /** @param message with {@code {}} for each argument */
-    void info(String message, @Nullable Object... arguments) {
+    void isOf(MemberId id) {
+        member = id.brief();
+    }
+
+    void isIn(long newTerm) {
+        term = Long.toString(newTerm);
+    }
+
+    @Override
+    public void info(String message, @Nullable Object... arguments) {
         say(Level.INFO, null, message, arguments);
     }
 
-    void warn(String message, @Nullable Object... arguments) {
+    @Override
+    public void warn(String message, @Nullable Object... arguments) {
         say(Level.WARN, null, message, arguments);
     }
 
@@ -49,7 +58,7 @@ final class MemberLog {
         }
         line.addArgument(member)
                 .addArgument(group)
-                .addArgument(term.getAsLong())
+                .addArgument(term)
                 .setCause(cause)
                 .log();
     }

@@ -20,13 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Brings up members on the machine that this process runs on, and waits until they are what they were started for. */
 public final class Members {
-    private static final Logger log = LoggerFactory.getLogger(Members.class);
-
     private Members() {}
 
     /** As {@link RaftOptions#start}, {@link RaftOptions#join} and {@link RaftOptions#resume}. */
@@ -53,7 +49,6 @@ public final class Members {
     /** Waits until the member's log is as it was, with what others have of it. */
     private static void mend(RaftOptions options, String listen, List<String> via, InvalidDataException damage) {
         String what = damage.getCause() instanceof CorruptLogException corrupt ? corrupt.damage() : damage.getMessage();
-        log.warn("{} Other members are asked for what is missing.", what);
         Mending mending;
         try {
             mending = new Startup(environment(options, listen), options).mend(listen, via);

@@ -25,8 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Puts a member's log together again before the member runs: asks others of its cluster, one after the other, for what is damaged here, and
@@ -36,8 +35,6 @@ import org.slf4j.LoggerFactory;
  * <p>Owned by its loop.
  */
 public final class Mending {
-    private static final Logger log = LoggerFactory.getLogger(Mending.class);
-
     private static final int MOST_REFUSALS = 20;
 
     /** What was gathered is copied twice on its way into a file. */
@@ -48,6 +45,7 @@ public final class Mending {
 
     private final Environment environment;
     private final Loop loop;
+    private final MemberLog log;
     private final DataDirectory directory;
     private final Identity identity;
     private final LogRepair repair;
@@ -96,6 +94,7 @@ public final class Mending {
     Mending(
             Environment environment,
             Loop loop,
+            MemberLog log,
             DataDirectory directory,
             Identity identity,
             LogRepair repair,
@@ -106,6 +105,7 @@ public final class Mending {
             Transport.Listening listening) {
         this.environment = environment;
         this.loop = loop;
+        this.log = log;
         this.directory = directory;
         this.identity = identity;
         this.repair = repair;
@@ -166,7 +166,7 @@ public final class Mending {
         listening.close();
         environment.close();
         closeRepair();
-        Startup.close(directory);
+        Startup.close(directory, log);
         loop.close();
         if (cause == null) {
             whole.complete(null);
@@ -311,7 +311,7 @@ public final class Mending {
         try {
             learnAddresses(Configuration.decode(configuration.payload()).servers());
         } catch (IllegalArgumentException e) {
-            log.debug("{} can't be read here.", configuration, e);
+            log.say(Level.DEBUG, e, "{} can't be read here.", configuration);
         }
     }
 
@@ -553,7 +553,7 @@ public final class Mending {
         /** That stands for all up to an entry at least. */
         private void askForSnapshot(long index) {
             entries.clear();
-            snapshot = new SnapshotCopy(repair);
+            snapshot = new SnapshotCopy(repair, log);
             send(new Packet.SnapshotQuery(requestId + 1, index));
         }
 

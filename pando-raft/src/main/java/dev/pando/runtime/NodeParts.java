@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param readerLoop where the log is read
  * @param snapshotLoop where snapshots are written, and read as a whole
  * @param machinesLoop where machines run
+ * @param log what it says to those who run it
  * @param group which group of its cluster and data directory, 0 for the first
  * @param incarnation of this process
  * @param advertised where other members reach this one
@@ -44,6 +45,7 @@ record NodeParts(
         Loop snapshotLoop,
         Loop machinesLoop,
         LogStore store,
+        MemberLog log,
         CoreOptions coreOptions,
         long group,
         MemberId self,

@@ -37,7 +37,7 @@ final class Observation {
                 parts.loop(), parts.store(), parts.environment().transport());
         this.chronicle = new Chronicle(measurements::uptimeMs, parts.delivery().loop());
         this.recorder = Recorder.of(parts.self().brief(), parts.group());
-        this.log = new MemberLog(parts.self(), parts.group(), () -> term);
+        this.log = parts.log();
         this.writeTimes = new WriteTimes(parts.writerLoop(), measurements.writes(), recorder);
         this.commitTimes = new CommitTimes(parts.loop(), measurements.commits(), recorder);
         this.slowDisk = new SlowDisk(node);
@@ -76,6 +76,7 @@ final class Observation {
         RaftCore core = node.core();
         MemberId leader = core.leader();
         term = core.term();
+        log.isIn(term);
         commitTimes.clear();
         if (core.role() == Role.CANDIDATE) {
             measurements.campaigned();

@@ -8,7 +8,7 @@ import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Releases all that a member holds, the data last, when what was asked of the disk is done. */
 final class Release implements NodeParts.Ending {
@@ -18,6 +18,7 @@ final class Release implements NodeParts.Ending {
     private final DataDirectory directory;
     private final LogStore store;
     private final Delivery delivery;
+    private final MemberLog lines;
     private final CompletableFuture<Void> closed;
     private @Nullable LocalLog log;
     private @Nullable LocalSync sync;
@@ -31,6 +32,7 @@ final class Release implements NodeParts.Ending {
             DataDirectory directory,
             LogStore store,
             Delivery delivery,
+            MemberLog lines,
             CompletableFuture<Void> closed) {
         this.environment = environment;
         this.loops = loops;
@@ -38,6 +40,7 @@ final class Release implements NodeParts.Ending {
         this.directory = directory;
         this.store = store;
         this.delivery = delivery;
+        this.lines = lines;
         this.closed = closed;
     }
 
@@ -81,10 +84,9 @@ final class Release implements NodeParts.Ending {
         try {
             store.close();
         } catch (IOException e) {
-            LoggerFactory.getLogger(Release.class)
-                    .warn("The log in {} could not be closed in order.", directory.path(), e);
+            lines.say(Level.WARN, e, "The log in {} could not be closed in order.", directory.path());
         } finally {
-            Startup.close(directory);
+            Startup.close(directory, lines);
         }
     }
 }

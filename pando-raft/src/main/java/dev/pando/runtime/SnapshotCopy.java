@@ -6,22 +6,20 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Another member's snapshot, on its way to one whose log lacks what everybody else has dropped. Owned by the repair's loop. */
 final class SnapshotCopy {
-    private static final Logger log = LoggerFactory.getLogger(SnapshotCopy.class);
-
     private final LogRepair repair;
+    private final MemberLog log;
     private Packet.@Nullable SnapshotOffer offer;
     private SnapshotStore.@Nullable Transfer transfer;
 
     /** Where what was asked for ends; it may come in several pieces. */
     private long askedTo;
 
-    SnapshotCopy(LogRepair repair) {
+    SnapshotCopy(LogRepair repair, MemberLog log) {
         this.repair = repair;
+        this.log = log;
     }
 
     /**

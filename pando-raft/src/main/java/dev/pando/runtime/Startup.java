@@ -30,16 +30,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Brings a member up: binds its address, opens its data, decides whether it founds, joins or resumes, and puts its parts
  * together. What fails on the way releases everything.
  */
 public final class Startup {
-    private static final Logger log = LoggerFactory.getLogger(Startup.class);
-
     static final long GROUP = 0;
 
     /** Ticks in an election timeout; a heartbeat comes every tenth of one. */
@@ -47,6 +44,7 @@ public final class Startup {
 
     private final Environment environment;
     private final RaftOptions options;
+    private final MemberLog log = new MemberLog(GROUP);
 
     /** What a member that has no state does. */
     public enum Intent {
@@ -99,24 +97,18 @@ public final class Startup {
      * @throws InvalidDataException if nobody can help with what is damaged, or nobody is known
      */
     public Mending mend(String listen, List<String> via) {
-        Loop loop = environment.loop("pando-repair", failure -> log.error("A log's repair broke.", failure));
+        Loop loop = environment.loop("pando-repair", failure -> log.say(Level.ERROR, failure, "A log's repair broke."));
         try {
             Path path = options.dataDir() != null
                     ? options.dataDir()
                     : Path.of(
                             "pando-data",
                             Integer.toString(Addresses.parse(listen).port()));
-            LogOptions logOptions = new LogOptions(
-                    options.segmentBytes(),
-                    loop,
-                    new SplittableRandom(environment.random()),
-                    highestLevel(),
-                    environment.unfilledFrom());
-            DataDirectory directory = DataDirectory.openExisting(environment.disk(), path, logOptions);
+            DataDirectory directory = DataDirectory.openExisting(environment.disk(), path, logOptions(loop));
             try {
                 return mend(directory, listen, via, loop);
             } catch (IOException | RuntimeException e) {
-                close(directory);
+                close(directory, log);
                 throw e;
             }
         } catch (IOException e) {
@@ -132,6 +124,7 @@ public final class Startup {
 
     private Mending mend(DataDirectory directory, String listen, List<String> via, Loop loop) throws IOException {
         Identity identity = directory.identity().orElseThrow();
+        log.isOf(identity.member());
         LogRepair repair = directory.examineGroup(GROUP);
         Set<String> addresses = new LinkedHashSet<>(via);
         addresses.addAll(identity.admission().via());
@@ -161,6 +154,7 @@ public final class Startup {
         return new Mending(
                 environment,
                 loop,
+                log,
                 directory,
                 identity,
                 repair,
@@ -223,16 +217,21 @@ public final class Startup {
             DataDirectory directory = open(path, intent, loops);
             try {
                 Identity identity = identify(directory, intent, advertised, via);
+                log.isOf(identity.member());
                 LogStore store = directory.openGroup(GROUP);
+                log.isIn(store.recoveredHardState().term());
                 if (!identity.equals(directory.identity().orElseThrow())) {
                     directory.save(identity); // only now: a log that can't be used leaves everything as it was
                 }
                 return assemble(identity, via, directory, store, inbound, incarnation, listening, loops, intent);
             } catch (IOException | RuntimeException e) {
-                close(directory);
+                close(directory, log);
                 throw e;
             }
         } catch (IOException e) {
+            if (e instanceof CorruptLogException corrupt) {
+                log.warn("{} The member can't start before others have given what is missing.", corrupt.damage());
+            }
             loops.close();
             throw new InvalidDataException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
         } catch (RuntimeException e) {
@@ -249,24 +248,28 @@ public final class Startup {
         }
     }
 
-    private DataDirectory open(Path path, Intent intent, Loops loops) throws IOException {
-        LogOptions logOptions = new LogOptions(
+    private LogOptions logOptions(Loop background) {
+        return new LogOptions(
                 options.segmentBytes(),
-                loops.filler,
+                background,
                 new SplittableRandom(environment.random()),
                 highestLevel(),
-                environment.unfilledFrom());
+                environment.unfilledFrom(),
+                log);
+    }
+
+    private DataDirectory open(Path path, Intent intent, Loops loops) throws IOException {
+        LogOptions logOptions = logOptions(loops.filler);
         return intent == Intent.RESUME
                 ? DataDirectory.openExisting(environment.disk(), path, logOptions)
                 : DataDirectory.open(environment.disk(), path, logOptions);
     }
 
-    static void close(DataDirectory directory) {
+    static void close(DataDirectory directory, MemberLog log) {
         try {
             directory.close();
         } catch (IOException e) {
-            org.slf4j.LoggerFactory.getLogger(Startup.class)
-                    .warn("The data directory {} could not be closed.", directory.path(), e);
+            log.say(Level.WARN, e, "The data directory {} could not be closed.", directory.path());
         }
     }
 
@@ -345,8 +348,9 @@ public final class Startup {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         CompletableFuture<Void> voting = new CompletableFuture<>();
         Delivery delivery = new Delivery(loops.delivery, store, loops::unreadable, loops::userCodeBroke);
-        IdentityKeeper keeper = new IdentityKeeper(loops.node, loops.writer, directory, identity, loops::diskFailed);
-        Release release = new Release(environment, loops, listening, directory, store, delivery, closed);
+        IdentityKeeper keeper =
+                new IdentityKeeper(loops.node, loops.writer, directory, identity, log, loops::diskFailed);
+        Release release = new Release(environment, loops, listening, directory, store, delivery, log, closed);
         Node node = new Node(new NodeParts(
                 environment,
                 loops.node,
@@ -355,6 +359,7 @@ public final class Startup {
                 loops.snapshots,
                 loops.machines,
                 store,
+                log,
                 coreOptions(),
                 GROUP,
                 identity.member(),
@@ -376,7 +381,7 @@ public final class Startup {
                 release,
                 this::backoff));
         loops.node(node);
-        LocalLog log = new LocalLog(
+        LocalLog localLog = new LocalLog(
                 node,
                 delivery,
                 store,
@@ -385,7 +390,7 @@ public final class Startup {
                 options.appendTimeout().toMillis());
         LocalSync sync =
                 new LocalSync(node, loops.delivery, options.appendTimeout().toMillis());
-        release.members(log, sync, node.machines(), voting);
+        release.members(localLog, sync, node.machines(), voting);
         boolean empty = store.lastIndex() == 0;
         boolean joining = isJoining(identity, store);
         CompletableFuture<Void> takesPart = new CompletableFuture<>();
@@ -434,7 +439,7 @@ public final class Startup {
                         loops.delivery,
                         environment::random,
                         options.appendTimeout().toMillis()),
-                log,
+                localLog,
                 sync,
                 options.isEphemeral(),
                 options.joinTimeout().toMillis(),

@@ -121,7 +121,7 @@ final class LinksTest {
 
         @Override
         public MemberLog log() {
-            return new MemberLog(SELF, 0, () -> 1);
+            return new MemberLog(0);
         }
 
         @Override

@@ -14,11 +14,17 @@ import java.util.random.RandomGenerator;
  *     at once, later or never: what isn't prepared is made when it is needed
  * @param random makes the salts and ids of new files. Used by one thread at a time
  * @param highestLevel a log that has reached a higher {@linkplain ProtocolLevel protocol level} is refused
- * @param unfilledFrom while each sync has so many bytes or more, in the mean, and the disk has much room, files of the log are not filled before: each byte
+ * @param unfilledFrom once syncs have so many bytes in the mean, until they have less than a third of it, and while the disk has much room, files of the log are not filled before: each byte
  *     would be written twice
+ * @param notices hears what was cut, mended or could not be done
  */
 public record LogOptions(
-        int segmentBytes, Executor background, RandomGenerator random, int highestLevel, int unfilledFrom) {
+        int segmentBytes,
+        Executor background,
+        RandomGenerator random,
+        int highestLevel,
+        int unfilledFrom,
+        Notices notices) {
     /** From here on that is faster. With less a sync takes half as long again where the file's blocks are not there yet. */
     public static final int UNFILLED_FROM = 32 << 10;
 
@@ -49,26 +55,31 @@ public record LogOptions(
     /** Segments of 32 MiB, prepared by the log writer itself, with salts that nobody can foresee. */
     public static LogOptions defaults() {
         return new LogOptions(
-                DEFAULT_SEGMENT_BYTES, Runnable::run, UNFORESEEABLE, ProtocolLevel.HIGHEST, UNFILLED_FROM);
+                DEFAULT_SEGMENT_BYTES,
+                Runnable::run,
+                UNFORESEEABLE,
+                ProtocolLevel.HIGHEST,
+                UNFILLED_FROM,
+                Notices.LOGGED);
     }
 
     public LogOptions withSegmentBytes(int bytes) {
-        return new LogOptions(bytes, background, random, highestLevel, unfilledFrom);
+        return new LogOptions(bytes, background, random, highestLevel, unfilledFrom, notices);
     }
 
     public LogOptions withBackground(Executor executor) {
-        return new LogOptions(segmentBytes, executor, random, highestLevel, unfilledFrom);
+        return new LogOptions(segmentBytes, executor, random, highestLevel, unfilledFrom, notices);
     }
 
     public LogOptions withHighestLevel(int level) {
-        return new LogOptions(segmentBytes, background, random, level, unfilledFrom);
+        return new LogOptions(segmentBytes, background, random, level, unfilledFrom, notices);
     }
 
     public LogOptions withRandom(RandomGenerator source) {
-        return new LogOptions(segmentBytes, background, source, highestLevel, unfilledFrom);
+        return new LogOptions(segmentBytes, background, source, highestLevel, unfilledFrom, notices);
     }
 
     public LogOptions withUnfilledFrom(int bytes) {
-        return new LogOptions(segmentBytes, background, random, highestLevel, bytes);
+        return new LogOptions(segmentBytes, background, random, highestLevel, bytes, notices);
     }
 }

@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.pando.fuzz.Allocation;
 import dev.pando.fuzz.Checksums;
 import dev.pando.storage.Disk;
+import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
@@ -132,9 +133,9 @@ final class SegmentFuzzTest {
             Path path = Path.of("/group/vote");
             MemoryDisk disk = MemoryDisk.holding(Map.of(path, each));
             Allocation.bounded(each.length, () -> {
-                try (VoteFile vote = VoteFile.open(disk, path, GROUP)) {
+                try (VoteFile vote = VoteFile.open(disk, path, GROUP, Notices.LOGGED)) {
                     vote.renew(LogPosition.NONE);
-                    try (VoteFile again = VoteFile.open(disk, path, GROUP)) {
+                    try (VoteFile again = VoteFile.open(disk, path, GROUP, Notices.LOGGED)) {
                         assertThat(again.state()).isEqualTo(vote.state());
                     }
                 } catch (StorageException expected) {

@@ -4,6 +4,7 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
+import dev.pando.storage.Notices;
 import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
@@ -87,8 +88,8 @@ final class Incoming {
      *
      * @return null if there is nothing of this snapshot
      */
-    static @Nullable Incoming resume(Disk disk, Path folder, long group, Snapshot snapshot, int syncBytes)
-            throws IOException {
+    static @Nullable Incoming resume(
+            Disk disk, Path folder, long group, Snapshot snapshot, int syncBytes, Notices notices) throws IOException {
         SnapshotHeader header = new SnapshotHeader(group, snapshot.id(), snapshot.point());
         Path statePath = folder.resolve(SnapshotNames.INCOMING_STATE);
         IncomingState state = IncomingState.open(disk, statePath, header, snapshot.fileBytes());
@@ -97,7 +98,7 @@ final class Incoming {
         }
         @Nullable Incoming found = null;
         try {
-            found = resume(disk, folder, header, snapshot, state, syncBytes);
+            found = resume(disk, folder, header, snapshot, state, syncBytes, notices);
             return found;
         } finally {
             if (found == null) {
@@ -107,7 +108,13 @@ final class Incoming {
     }
 
     private static @Nullable Incoming resume(
-            Disk disk, Path folder, SnapshotHeader header, Snapshot snapshot, IncomingState state, int syncBytes)
+            Disk disk,
+            Path folder,
+            SnapshotHeader header,
+            Snapshot snapshot,
+            IncomingState state,
+            int syncBytes,
+            Notices notices)
             throws IOException {
         Path path = folder.resolve(SnapshotNames.INCOMING);
         long durable = state.durable();
@@ -122,7 +129,7 @@ final class Incoming {
         }
         boolean resumes = false;
         try {
-            long sound = soundUpTo(file, path, header, durable);
+            long sound = soundUpTo(file, path, header, durable, notices);
             if (sound == 0) {
                 return null;
             }
@@ -140,7 +147,8 @@ final class Incoming {
         }
     }
 
-    private static long soundUpTo(Disk.File file, Path path, SnapshotHeader header, long length) throws IOException {
+    private static long soundUpTo(Disk.File file, Path path, SnapshotHeader header, long length, Notices notices)
+            throws IOException {
         ByteBuffer expected = header.encode();
         int headerLength = expected.capacity();
         ByteBuffer start = ByteBuffer.allocate(headerLength);
@@ -152,7 +160,7 @@ final class Incoming {
         }
         SnapshotHeader.Found found = new SnapshotHeader.Found(header, headerLength, SnapshotHeader.crcIn(expected));
         try (SnapshotInput input = new SnapshotInput(file, path, found, length)) {
-            return input.soundUpTo();
+            return input.soundUpTo(notices);
         }
     }
 

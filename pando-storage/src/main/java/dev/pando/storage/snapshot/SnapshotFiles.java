@@ -95,7 +95,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
                 Snapshot found = read(disk, folder.resolve(name.name()), group, name);
                 return new SnapshotFiles(disk, folder, group, options, found, damaged);
             } catch (CorruptLogException e) {
-                LOG.warn("{}", e.getMessage());
+                options.notices().warn("{}", e.getMessage());
                 damaged = damaged == null ? new Damaged(name.index(), e) : damaged;
             }
         }
@@ -278,10 +278,11 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
             }
             copy.complete();
         } catch (StorageFullException e) {
-            LOG.info(
-                    "Snapshot {} could not be written once more: {}",
-                    snapshot.point().index(),
-                    e.getMessage());
+            options.notices()
+                    .info(
+                            "Snapshot {} could not be written once more: {}",
+                            snapshot.point().index(),
+                            e.getMessage());
             trust(snapshot);
         }
     }
@@ -386,10 +387,11 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         try {
             dropStale();
         } catch (IOException e) { // no harm: the next start does it
-            LOG.info(
-                    "Could not delete what snapshot {} has taken the place of: {}.",
-                    snapshot.point().index(),
-                    e.toString());
+            options.notices()
+                    .info(
+                            "Could not delete what snapshot {} has taken the place of: {}.",
+                            snapshot.point().index(),
+                            e.toString());
         }
     }
 
@@ -496,7 +498,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
                 try {
                     dropStale();
                 } catch (IOException e) {
-                    LOG.info("Could not delete {}: {}.", path, e.toString());
+                    options.notices().info("Could not delete {}: {}.", path, e.toString());
                 }
             }
         }
@@ -510,7 +512,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
             transfer = null;
             Incoming before = incoming;
             if (before == null) {
-                before = Incoming.resume(disk, folder, group, snapshot, syncBytes());
+                before = Incoming.resume(disk, folder, group, snapshot, syncBytes(), options.notices());
             } else if (!before.isUsable() || !before.snapshot().equals(snapshot)) {
                 incoming = null;
                 before.discard();

@@ -2,6 +2,7 @@ package dev.pando.storage.snapshot;
 
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
+import dev.pando.storage.Notices;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -9,12 +10,9 @@ import java.util.zip.CRC32C;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads a snapshot's content, a chunk at a time, each checked before it is given out. For one thread. */
 final class SnapshotInput implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotInput.class);
     private static final int WINDOW_BYTES = 256 << 10;
 
     private final Disk.File file;
@@ -72,7 +70,7 @@ final class SnapshotInput implements AutoCloseable {
     }
 
     /** Where the last chunk ends that is right and lies below the limit as a whole. For a file that is still to be gone on with. */
-    long soundUpTo() throws IOException {
+    long soundUpTo(Notices notices) throws IOException {
         try {
             while (loadWhole() != null) {
                 if (next() == null) {
@@ -80,7 +78,7 @@ final class SnapshotInput implements AutoCloseable {
                 }
             }
         } catch (CorruptLogException e) {
-            LOG.warn("{} at {}: {} It is fetched once more from there on.", path, position, e.what());
+            notices.warn("{} at {}: {} It is fetched once more from there on.", path, position, e.what());
         }
         return position;
     }

@@ -9,16 +9,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * All that is damaged in a log is of entries that this member's snapshot stands for, or others have given what is after it. Nobody needs the rest:
  * the log begins after the snapshot.
  */
 record CoveredDamage(Disk disk, Path directory, long group, LogOptions options, ExaminedLog log) {
-    private static final Logger LOG = LoggerFactory.getLogger(CoveredDamage.class);
-
     /** @return false if there is no room for that in the segment that has the next entry; then nothing was changed */
     boolean drop() throws IOException {
         SnapshotPoint point = log.snapshot();
@@ -50,10 +46,11 @@ record CoveredDamage(Disk disk, Path directory, long group, LogOptions options, 
     }
 
     private void sayDropped(SnapshotPoint point) {
-        LOG.info(
-                "{}: what was damaged is dropped, and all before it: the log begins after the snapshot of entry {}.",
-                directory,
-                point.index());
+        options.notices()
+                .info(
+                        "{}: what was damaged is dropped, and all before it: the log begins after the snapshot of entry {}.",
+                        directory,
+                        point.index());
     }
 
     /** The log has nothing that goes on from the snapshot: what may be behind another entry than that has was never committed. */

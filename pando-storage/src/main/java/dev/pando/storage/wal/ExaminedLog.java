@@ -7,6 +7,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogRepair;
+import dev.pando.storage.Notices;
 import dev.pando.storage.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -126,7 +127,7 @@ final class ExaminedLog {
     }
 
     /** Nothing is missing any more but headers, and what files were cut off by: that follows from the rest. */
-    void restore() throws IOException {
+    void restore(Notices notices) throws IOException {
         for (Part part : parts) {
             Remains remains = part.remains();
             remains.restore(
@@ -134,7 +135,8 @@ final class ExaminedLog {
                     remains.isHeaderSound()
                             ? null
                             : configurationAt(part.header().before().index()),
-                    part.madeUp());
+                    part.madeUp(),
+                    notices);
         }
     }
 

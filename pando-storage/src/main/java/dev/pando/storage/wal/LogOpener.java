@@ -15,16 +15,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens a group's storage: reads and checks all of it, and only then changes anything. A crash at any point leaves what
  * can be opened again.
  */
 final class LogOpener {
-    private static final Logger LOG = LoggerFactory.getLogger(LogOpener.class);
-
     /** So many indexes that had to be made anew are kept until they may be written. */
     private static final int MAX_REBUILT = 256;
 
@@ -62,7 +58,7 @@ final class LogOpener {
             VoteFile.create(disk, directory, group).close();
         }
         disk.syncDirectory(directory); // whoever made the file may have ended before it did so
-        VoteFile vote = VoteFile.open(disk, votePath, group);
+        VoteFile vote = VoteFile.open(disk, votePath, group, options.notices());
         try {
             if (sequences.isEmpty()) {
                 createFirst(vote, mustExist);
@@ -103,19 +99,20 @@ final class LogOpener {
             return restart(vote, found, snapshots.point());
         }
         deleteAll(leftovers(disk.list(log), found));
-        rebuilt.forEach((segment, index) -> SealedSegments.writeSidecar(disk, segment, index));
+        rebuilt.forEach((segment, index) -> SealedSegments.writeSidecar(disk, segment, index, options.notices()));
         return start(vote, found, snapshots);
     }
 
     /** The log begins anew after the snapshot, as it was about to when a crash came; then it is opened once more. */
     private Opened restart(VoteFile vote, LogRecovery.Found found, SnapshotPoint point) throws IOException {
-        LOG.warn(
-                "{}: the log ends with entry {} and does not go on from the snapshot of entry {}, term {}; it begins anew"
-                        + " after that.",
-                log,
-                found.end().index(),
-                point.index(),
-                point.term());
+        options.notices()
+                .warn(
+                        "{}: the log ends with entry {} and does not go on from the snapshot of entry {}, term {}; it begins anew"
+                                + " after that.",
+                        log,
+                        found.end().index(),
+                        point.index(),
+                        point.term());
         deleteAll(disk.list(log).stream().filter(SegmentNames::isUnfinished).toList());
         LogWriter.createAfter(disk, log, group, options, found.active().header().sequence() + 1, point);
         isNewestFilled = true;
@@ -151,7 +148,7 @@ final class LogOpener {
 
     private Opened start(VoteFile vote, LogRecovery.Found found, SnapshotFiles snapshots) throws IOException {
         try (Disk.File end = disk.open(found.activePath())) {
-            TailMender.mend(end, found.activePath(), found.active().header().key(), found.tail());
+            TailMender.mend(end, found.activePath(), found.active().header().key(), found.tail(), options.notices());
         }
         SharedFile file = new SharedFile(disk.openBlocks(found.activePath()));
         try {
@@ -163,8 +160,8 @@ final class LogOpener {
                     found.tail().index());
             WriteCounts counts = new WriteCounts();
             SegmentChain chain = new SegmentChain(found.sealed(), active);
-            LogWriter writer =
-                    new LogWriter(disk, log, options, chain, new SealedSegments(disk), snapshots, found, counts);
+            LogWriter writer = new LogWriter(
+                    disk, log, options, chain, new SealedSegments(disk, options.notices()), snapshots, found, counts);
             if (isNewestFilled) {
                 writer.beginFilled();
             }

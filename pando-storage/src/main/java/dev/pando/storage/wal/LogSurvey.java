@@ -4,6 +4,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
 import dev.pando.storage.Finding;
 import dev.pando.storage.LogVisitor;
+import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.SurveyedFile;
 import java.io.IOException;
@@ -66,7 +67,7 @@ public final class LogSurvey {
         try (Disk.File file = disk.open(path)) {
             long size = file.size();
             try {
-                VoteFile.Copies copies = VoteFile.copies(file, path, group);
+                VoteFile.Copies copies = VoteFile.copies(file, path, group, Notices.LOGGED);
                 durable = copies.newest().log();
                 String holds = "term " + copies.newest().state().term()
                         + (copies.newest().state().vote() == null

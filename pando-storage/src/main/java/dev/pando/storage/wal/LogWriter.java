@@ -20,16 +20,12 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes batches of restarts, cuts and entries: first sees to it that there is room for all of a batch, then carries it out. Owns
  * what has to be known of the log to go on with it. For the log writer.
  */
 final class LogWriter {
-    private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
-
     /** The next segment is made ready when this part of one is in use: to fill it may take as long as to fill the rest of that. */
     private static final int PREPARED_AFTER = 8;
 
@@ -193,7 +189,8 @@ final class LogWriter {
             if (!Placement.newSegments(withReserve).isEmpty()) {
                 throw e;
             }
-            LOG.warn("{} The batch goes into the reserve, since users have nothing in it.", e.getMessage());
+            options.notices()
+                    .warn("{} The batch goes into the reserve, since users have nothing in it.", e.getMessage());
             return new Prepared(batch, withReserve, new ArrayDeque<>());
         }
     }
@@ -314,7 +311,7 @@ final class LogWriter {
 
         ActiveSegment next = open(path, header, encoded.capacity());
         if (header.predecessor().sequence() == former.sequence()) {
-            SealedSegments.writeSidecar(disk, former, old.index());
+            SealedSegments.writeSidecar(disk, former, old.index(), options.notices());
         }
         List<Segment> dead = chain.roll(former, next);
         moveTo(next, headerCrc, spare);
@@ -447,7 +444,8 @@ final class LogWriter {
                 disk.delete(segment.sidecar());
                 disk.delete(segment.path());
             } catch (IOException e) {
-                LOG.info("Could not delete {}, which the log no longer needs: {}.", segment.path(), e.toString());
+                options.notices()
+                        .info("Could not delete {}, which the log no longer needs: {}.", segment.path(), e.toString());
             }
         }
     }

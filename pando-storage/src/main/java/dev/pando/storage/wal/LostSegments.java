@@ -7,16 +7,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes a segment anew of which nothing was left, but that another one follows on. It ends where that one says. Where there were more such segments
  * than one, or nobody knows any more where it ended, its entries may not fit; then the next one first says that it ended elsewhere.
  */
 record LostSegments(Disk disk, Path directory, long group, LogOptions options, ExaminedLog log) {
-    private static final Logger LOG = LoggerFactory.getLogger(LostSegments.class);
-
     /**
      * Writes it.
      *
@@ -46,11 +42,12 @@ record LostSegments(Disk disk, Path directory, long group, LogOptions options, E
                         lost.path() + ": there is no room for the entries that it is made for.");
             }
         }
-        LOG.info(
-                "{}: the segment was lost, with entries {} to {}, and is there again.",
-                lost.path(),
-                before.index() + 1,
-                before.index() + entries.size());
+        options.notices()
+                .info(
+                        "{}: the segment was lost, with entries {} to {}, and is there again.",
+                        lost.path(),
+                        before.index() + 1,
+                        before.index() + entries.size());
     }
 
     /** The newest segment that has an entry up to there; none where the log begins after that. */

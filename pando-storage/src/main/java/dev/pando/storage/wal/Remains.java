@@ -2,12 +2,11 @@ package dev.pando.storage.wal;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
+import dev.pando.storage.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What is left of a segment, and what is known of the rest.
@@ -16,8 +15,6 @@ import org.slf4j.LoggerFactory;
  * @param found its header, as it is on disk or has to be
  */
 record Remains(Path path, SegmentHeader.Found found, State state) {
-    private static final Logger LOG = LoggerFactory.getLogger(Remains.class);
-
     enum State {
         /** The header is on disk. The file may be cut off behind it. */
         SOUND,
@@ -79,14 +76,14 @@ record Remains(Path path, SegmentHeader.Found found, State state) {
      * @param configuration the latest before it
      * @param madeUp blocks that the disk could not read when it was examined
      */
-    void restore(Disk disk, @Nullable LogEntry configuration, List<Long> madeUp) throws IOException {
+    void restore(Disk disk, @Nullable LogEntry configuration, List<Long> madeUp, Notices notices) throws IOException {
         try (SegmentFile file = open(disk)) {
             file.lengthen();
             file.makeGood(madeUp);
         }
         if (state == State.WITHOUT_HEADER) {
             withHeader(header().withConfiguration(configuration)).writeHeader(disk);
-            LOG.info("{}: the segment's header was damaged, and is there again.", path);
+            notices.info("{}: the segment's header was damaged, and is there again.", path);
         }
     }
 

@@ -2,24 +2,23 @@ package dev.pando.storage.wal;
 
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
+import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The few sealed segments that were read last, open and with their indexes, so that memory and file handles don't grow
  * with the log. Thread-safe.
  */
 final class SealedSegments implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SealedSegments.class);
     private static final int KEPT_OPEN = 8;
 
     private final Disk disk;
+    private final Notices notices;
     private final Map<Long, Open> open = new LinkedHashMap<>(16, 0.75f, true); // guarded by this
     private boolean closed; // guarded by this
 
@@ -31,8 +30,9 @@ final class SealedSegments implements AutoCloseable {
      */
     record Open(SharedFile file, SegmentIndex index, boolean isWhole) {}
 
-    SealedSegments(Disk disk) {
+    SealedSegments(Disk disk, Notices notices) {
         this.disk = disk;
+        this.notices = notices;
     }
 
     /**
@@ -60,7 +60,7 @@ final class SealedSegments implements AutoCloseable {
             SegmentIndex index = Sidecar.read(disk, segment);
             if (index == null) {
                 index = rebuild(file, segment);
-                writeSidecar(disk, segment, index);
+                writeSidecar(disk, segment, index, notices);
             }
             return new Open(new SharedFile(file), index, true);
         } catch (IOException | RuntimeException e) {
@@ -94,7 +94,7 @@ final class SealedSegments implements AutoCloseable {
             return;
         }
         if (isWhole) {
-            writeSidecar(disk, segment, index);
+            writeSidecar(disk, segment, index, notices);
         }
         SharedFile file = new SharedFile(SegmentFile.open(disk, segment.path()));
         open.put(segment.sequence(), new Open(file, index, isWhole));
@@ -146,11 +146,11 @@ final class SealedSegments implements AutoCloseable {
     }
 
     /** Failing to is no harm: whoever needs it makes it anew. */
-    static void writeSidecar(Disk disk, Segment segment, SegmentIndex index) {
+    static void writeSidecar(Disk disk, Segment segment, SegmentIndex index, Notices notices) {
         try {
             Sidecar.write(disk, segment, index);
         } catch (IOException e) {
-            LOG.info(
+            notices.info(
                     "Could not write {}: {}. It will be made anew when it is needed.", segment.sidecar(), e.toString());
         }
     }

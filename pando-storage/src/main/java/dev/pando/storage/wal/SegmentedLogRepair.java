@@ -22,8 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Mends segments in place, piece by piece; a crash at any point leaves less to do. See {@code docs/storage-format.md}.
@@ -32,8 +30,6 @@ import org.slf4j.LoggerFactory;
  * entry and of the one before them, since logs with the same entry at an index are the same up to there (the Log Matching Property, §3.5).
  */
 public final class SegmentedLogRepair implements LogRepair {
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentedLogRepair.class);
-
     /** How much further back to look for where another log and this one are the same; each time twice as far. */
     private static final int FIRST_STEP_BACK = 64;
 
@@ -84,7 +80,7 @@ public final class SegmentedLogRepair implements LogRepair {
     }
 
     private ExaminedLog examined() throws IOException {
-        try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group)) {
+        try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
             ExaminedLog examined = examined(vote.log());
             for (ExaminedLog.Part part :
                     examined.parts()) { // what was acknowledged in a later term must not be replaced
@@ -129,7 +125,7 @@ public final class SegmentedLogRepair implements LogRepair {
         while (true) {
             ExaminedLog.Damaged damaged = current();
             if (damaged == null) {
-                log.restore();
+                log.restore(options.notices());
                 return null;
             }
             Hole hole = damaged.hole();
@@ -323,7 +319,7 @@ public final class SegmentedLogRepair implements LogRepair {
      */
     private void remember(LogPosition durable) throws IOException {
         if (term != UNKNOWN) {
-            try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group)) {
+            try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
                 vote.renew(durable);
             }
         }
@@ -346,11 +342,12 @@ public final class SegmentedLogRepair implements LogRepair {
                 Math.max(log.base().index(), Math.min(part.header().commitIndex(), end.index())),
                 log.configurationAt(end.index()));
         SegmentHeader.Predecessor written = new MendedSegment(header, entries).write(disk, directory, options);
-        LOG.info(
-                "{}: what was damaged at offset {}, and came after it, is now as other members have it, from entry {} on.",
-                part.path(),
-                hole.offset(),
-                end.index() + 1);
+        options.notices()
+                .info(
+                        "{}: what was damaged at offset {}, and came after it, is now as other members have it, from entry {} on.",
+                        part.path(),
+                        hole.offset(),
+                        end.index() + 1);
         return written;
     }
 
@@ -366,7 +363,7 @@ public final class SegmentedLogRepair implements LogRepair {
     /** No log has entries of a later term than its member knows. It has not voted in that one. */
     private void raiseTerm(long newest) throws IOException {
         if (newest > term) {
-            try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group)) {
+            try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
                 vote.save(new HardState(newest, null), vote.log());
             }
         }
@@ -418,7 +415,8 @@ public final class SegmentedLogRepair implements LogRepair {
         LogPosition durable = new LogPosition(log.newest().header().sequence(), 0);
         VoteFile.Version version = new VoteFile.Version(seen + 1, new HardState(restored, self), durable);
         VoteFile.create(disk, groupFolder, group, version).close();
-        LOG.info("{}: term and vote were lost; no vote is given any more up to term {}.", groupFolder, restored);
+        options.notices()
+                .info("{}: term and vote were lost; no vote is given any more up to term {}.", groupFolder, restored);
         term = restored;
         progress++;
     }
@@ -524,12 +522,13 @@ public final class SegmentedLogRepair implements LogRepair {
             file.write(bytes, hole.offset());
             file.sync();
         }
-        LOG.info(
-                "{}: entries {} to {} were damaged at offset {} and are as they were again.",
-                part.path(),
-                hole.firstIndex(),
-                hole.lastIndex(),
-                hole.offset());
+        options.notices()
+                .info(
+                        "{}: entries {} to {} were damaged at offset {} and are as they were again.",
+                        part.path(),
+                        hole.firstIndex(),
+                        hole.lastIndex(),
+                        hole.offset());
         log.examineAgain(at);
         progress++;
         restart();

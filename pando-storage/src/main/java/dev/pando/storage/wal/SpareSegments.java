@@ -137,7 +137,7 @@ final class SpareSegments implements AutoCloseable {
             spare = make(options.segmentBytes());
         } catch (DiskFullException e) {
             lacksRoom(options.segmentBytes());
-            LOG.warn("No room to prepare the next segment of {}: {}", directory, e.toString());
+            options.notices().warn("No room to prepare the next segment of {}: {}", directory, e.toString());
         } catch (IOException e) {
             failed = e;
         } catch (RuntimeException | Error e) {
@@ -215,7 +215,8 @@ final class SpareSegments implements AutoCloseable {
                 at += length;
             }
         } catch (DiskFullException e) {
-            LOG.warn("No room for more than {} bytes of a segment of {}: {}", at, directory, e.toString());
+            options.notices()
+                    .warn("No room for more than {} bytes of a segment of {}: {}", at, directory, e.toString());
         }
         try {
             file.sync();

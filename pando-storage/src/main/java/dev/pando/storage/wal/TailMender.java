@@ -2,15 +2,13 @@ package dev.pando.storage.wal;
 
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
+import dev.pando.storage.Notices;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Makes what was found at the log's end safe to build on. May be interrupted by a crash at any point, and begin anew. */
 final class TailMender {
-    private static final Logger LOG = LoggerFactory.getLogger(TailMender.class);
     private static final int PIECE_BYTES = 1 << 20;
 
     private TailMender() {}
@@ -20,10 +18,10 @@ final class TailMender {
      * once more what nothing says was synced: it may be nowhere but in the system's cache, which calls it clean if the
      * sync for it had failed. One sync, before anything else is written; none after a clean close.
      */
-    static void mend(Disk.File file, Path path, SegmentKey key, LogTail tail) throws IOException {
+    static void mend(Disk.File file, Path path, SegmentKey key, LogTail tail, Notices notices) throws IOException {
         long from = tail.durableUpTo();
         if (tail.hasGarbage()) {
-            LOG.warn(
+            notices.warn(
                     "{}: cut off {} bytes at offset {} that a crash had left half written. They were never acknowledged;"
                             + " the log goes on after entry {}.",
                     path,

@@ -4,6 +4,7 @@ import dev.pando.core.HardState;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LostVoteException;
+import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
 import java.io.IOException;
@@ -13,8 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Term and vote (figure 3.1: currentTerm, votedFor), in a file of their own that nothing which cuts the log can touch.
@@ -32,8 +31,6 @@ import org.slf4j.LoggerFactory;
  * <p>Written by the log writer; not thread-safe.
  */
 final class VoteFile implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
-
     private static final String NAME = "vote";
     private static final int FORMAT = 1;
     private static final long MAGIC = 0x50414e444f564f54L; // "PANDOVOT"
@@ -94,7 +91,7 @@ final class VoteFile implements AutoCloseable {
         }
         disk.rename(unfinished, path);
         disk.syncDirectory(directory);
-        return open(disk, path, group);
+        return open(disk, path, group, Notices.LOGGED);
     }
 
     /**
@@ -103,7 +100,7 @@ final class VoteFile implements AutoCloseable {
      * @throws LostVoteException if the newest state is lost, or may be
      * @throws StorageException if it is of a newer format, or another group's
      */
-    static VoteFile open(Disk disk, Path path, long group) throws IOException {
+    static VoteFile open(Disk disk, Path path, long group, Notices notices) throws IOException {
         Disk.File file;
         try {
             file = disk.open(path);
@@ -111,17 +108,17 @@ final class VoteFile implements AutoCloseable {
             throw new LostVoteException(path, "the file with term and vote is missing.");
         }
         try {
-            return new VoteFile(file, path, group, newest(file, path, group));
+            return new VoteFile(file, path, group, newest(file, path, group, notices));
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
         }
     }
 
-    private static Version newest(Disk.File file, Path path, long group) throws IOException {
-        Copies found = copies(file, path, group);
+    private static Version newest(Disk.File file, Path path, long group, Notices notices) throws IOException {
+        Copies found = copies(file, path, group, notices);
         if (found.damaged() > 0) {
-            LOG.warn(
+            notices.warn(
                     "{} of {} copies of term and vote in {} are damaged: by a crash while they were written, or by the disk."
                             + " Going on with version {}, term {}.",
                     found.damaged(),
@@ -137,11 +134,11 @@ final class VoteFile implements AutoCloseable {
     record Copies(Version newest, int damaged) {}
 
     /** @throws LostVoteException if nothing is left of a slot: it may have been the newest */
-    static Copies copies(Disk.File file, Path path, long group) throws IOException {
+    static Copies copies(Disk.File file, Path path, long group, Notices notices) throws IOException {
         List<Version> valid = new ArrayList<>();
         ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
         for (int number = 0; number < BLOCKS; number++) {
-            Version version = isRead(file, block.clear(), number) ? decode(block, path, group, number) : null;
+            Version version = isRead(file, block.clear(), number, notices) ? decode(block, path, group, number) : null;
             if (version != null) {
                 valid.add(version);
             }
@@ -157,11 +154,11 @@ final class VoteFile implements AutoCloseable {
     }
 
     /** A block that the disk can't read is damaged like any other. */
-    private static boolean isRead(Disk.File file, ByteBuffer block, int number) {
+    private static boolean isRead(Disk.File file, ByteBuffer block, int number, Notices notices) {
         try {
             return file.read(block, (long) number * BLOCK_BYTES) == BLOCK_BYTES;
         } catch (IOException e) {
-            LOG.warn("The disk can't read copy {} of term and vote: {}", number, e.toString());
+            notices.warn("The disk can't read copy {} of term and vote: {}", number, e.toString());
             return false;
         }
     }

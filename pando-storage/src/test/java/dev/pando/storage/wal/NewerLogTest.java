@@ -13,6 +13,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.Finding;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.Notices;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
@@ -36,7 +37,8 @@ class NewerLogTest {
                     + " level 1. Nothing was changed: start a version of Pando that knows level 2, and don't hold it back (maxProtocolLevel).";
 
     private static LogOptions knowing(int level) {
-        return new LogOptions(8 << 10, Runnable::run, new SplittableRandom(42), level, LogOptions.UNFILLED_FROM);
+        return new LogOptions(
+                8 << 10, Runnable::run, new SplittableRandom(42), level, LogOptions.UNFILLED_FROM, Notices.LOGGED);
     }
 
     private static LogStore open(MemoryDisk disk, int highestLevel) throws IOException {

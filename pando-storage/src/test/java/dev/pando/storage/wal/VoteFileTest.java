@@ -8,6 +8,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LostVoteException;
+import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
@@ -43,7 +44,7 @@ class VoteFileTest {
         for (int block = 0; block < 4; block++) {
             MemoryDisk disk = disk();
             damage(disk, block);
-            try (VoteFile file = VoteFile.open(disk, VOTE, 7)) {
+            try (VoteFile file = VoteFile.open(disk, VOTE, 7, Notices.LOGGED)) {
                 assertThat(file.state()).isEqualTo(NEWER);
                 assertThat(file.log()).isEqualTo(new LogPosition(1, 4096));
             }
@@ -55,20 +56,21 @@ class VoteFileTest {
         for (int block = 0; block < 4; block++) {
             MemoryDisk disk = disk();
             disk.loseBlock(VOTE, (long) block * BLOCK_BYTES);
-            try (VoteFile file = VoteFile.open(disk, VOTE, 7)) {
+            try (VoteFile file = VoteFile.open(disk, VOTE, 7, Notices.LOGGED)) {
                 assertThat(file.state()).isEqualTo(NEWER);
                 file.renew(LogPosition.NONE);
                 file.renew(LogPosition.NONE);
             }
             try (Disk.File file = disk.open(VOTE)) {
-                assertThat(VoteFile.copies(file, VOTE, 7).damaged()).isZero();
+                assertThat(VoteFile.copies(file, VOTE, 7, Notices.LOGGED).damaged())
+                        .isZero();
             }
         }
         MemoryDisk disk = disk();
         for (int block = 0; block < 4; block++) {
             disk.loseBlock(VOTE, (long) block * BLOCK_BYTES);
         }
-        assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 7)).isInstanceOf(LostVoteException.class);
+        assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 7, Notices.LOGGED)).isInstanceOf(LostVoteException.class);
     }
 
     @Test
@@ -76,13 +78,13 @@ class VoteFileTest {
         for (int block = 0; block < 4; block++) {
             MemoryDisk disk = disk();
             damage(disk, block);
-            try (VoteFile file = VoteFile.open(disk, VOTE, 7)) {
+            try (VoteFile file = VoteFile.open(disk, VOTE, 7, Notices.LOGGED)) {
                 file.renew(LogPosition.NONE);
                 file.renew(LogPosition.NONE);
             }
             damage(disk, (block + 1) % 4);
             damage(disk, (block + 2) % 4);
-            try (VoteFile file = VoteFile.open(disk, VOTE, 7)) {
+            try (VoteFile file = VoteFile.open(disk, VOTE, 7, Notices.LOGGED)) {
                 assertThat(file.state()).isEqualTo(NEWER);
             }
         }
@@ -95,7 +97,7 @@ class VoteFileTest {
             MemoryDisk disk = disk();
             damage(disk, state);
             damage(disk, state + 2);
-            assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 7))
+            assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 7, Notices.LOGGED))
                     .isInstanceOf(LostVoteException.class)
                     .hasMessageContaining("may have been the newest");
         }
@@ -117,9 +119,9 @@ class VoteFileTest {
             }
             disk.crash(seed);
             try (Disk.File file = disk.open(VOTE)) {
-                torn += VoteFile.copies(file, VOTE, 7).damaged();
+                torn += VoteFile.copies(file, VOTE, 7, Notices.LOGGED).damaged();
             }
-            try (VoteFile file = VoteFile.open(disk, VOTE, 7)) {
+            try (VoteFile file = VoteFile.open(disk, VOTE, 7, Notices.LOGGED)) {
                 assertThat(file.state()).isIn(OLDER, NEWER);
                 older += file.state().equals(OLDER) ? 1 : 0;
             }
@@ -134,7 +136,7 @@ class VoteFileTest {
         for (int block = 0; block < 4; block++) {
             damage(disk, block);
         }
-        assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 7))
+        assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 7, Notices.LOGGED))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("/group/vote")
                 .hasMessageContaining("no copy of term and vote is intact");
@@ -143,7 +145,7 @@ class VoteFileTest {
     @Test
     void another_groups_file_is_refused_by_name() throws IOException {
         MemoryDisk disk = disk();
-        assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 8))
+        assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 8, Notices.LOGGED))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("belongs to group 0000000000000007, not to group 0000000000000008");
     }

@@ -2,6 +2,9 @@ package dev.pando.testkit.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.runtime.Startup;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,5 +55,24 @@ final class MemberLinesTest {
                 .filteredOn(line -> line.contains("No connection to member"))
                 .hasSize(2 * 7);
         assertThat(said).hasSize(1 + 2 * 7);
+    }
+
+    @Test
+    void whatStorageSaysAtAStartSaysWhoseItIs() throws IOException {
+        Machine machine = cluster.leader();
+        String id = SimulatedCluster.member(machine).self().id().brief();
+        machine.crash();
+        Path vote = machine.disk().files().keySet().stream()
+                .filter(path -> path.endsWith("vote"))
+                .findFirst()
+                .orElseThrow();
+        machine.disk().flip(vote, 20, 1);
+        lines.take();
+
+        cluster.up(machine, Startup.Intent.RESUME);
+
+        assertThat(lines.take().get(0))
+                .contains("1 of 4 copies of term and vote")
+                .endsWith(". member=" + id + " group=0 term=?");
     }
 }
