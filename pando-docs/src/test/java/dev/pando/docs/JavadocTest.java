@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.DocumentationTool;
 import javax.tools.StandardJavaFileManager;
@@ -16,21 +17,15 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Javadoc of what programs use is made without a warning: no reference is broken, no parameter unknown, no HTML wrong. */
+/** The Javadoc of all that modules export is made without a warning: no reference is broken, no parameter unknown, no HTML wrong. */
 final class JavadocTest {
-    private static final List<String> PACKAGES = List.of(
-            "pando-core/src/main/java/dev/pando/core/entry",
-            "pando-core/src/main/java/dev/pando/core/membership",
-            "pando-raft/src/main/java/dev/pando",
-            "pando-raft/src/main/java/dev/pando/json",
-            "pando-recipes/src/main/java/dev/pando/recipes",
-            "pando-testkit/src/main/java/dev/pando/testkit");
+    private static final Pattern EXPORTED = Pattern.compile("exports ([\\w.]+);");
 
     @Test
     void javadocHasNothingToWarnOf(@TempDir Path out) throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (String each : PACKAGES) {
-            try (Stream<Path> files = Files.list(Documentation.ROOT.resolve(each))) {
+        for (Path each : exportedPackages()) {
+            try (Stream<Path> files = Files.list(each)) {
                 files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
             }
         }
@@ -43,5 +38,23 @@ final class JavadocTest {
                     .call();
         }
         assertThat(said.toString()).isEmpty();
+    }
+
+    private static List<Path> exportedPackages() throws IOException {
+        List<Path> packages = new ArrayList<>();
+        try (Stream<Path> modules = Files.list(Documentation.ROOT)) {
+            for (Path sources :
+                    modules.map(module -> module.resolve("src/main/java")).toList()) {
+                Path declaration = sources.resolve("module-info.java");
+                if (Files.exists(declaration)) {
+                    EXPORTED.matcher(Files.readString(declaration))
+                            .results()
+                            .forEach(found ->
+                                    packages.add(sources.resolve(found.group(1).replace('.', '/'))));
+                }
+            }
+        }
+        assertThat(packages).contains(Documentation.ROOT.resolve("pando-http/src/main/java/dev/pando/http"));
+        return packages;
     }
 }
