@@ -32,7 +32,7 @@ final class MemberOptions {
             names = "--data",
             required = true,
             paramLabel = "DIR",
-            description = "The member's own directory for its data; made if it does not exist.")
+            description = "The member's own directory for its data; start and join make it if it does not exist.")
     private Path data = Path.of("");
 
     @Option(

@@ -28,6 +28,9 @@ final class TypesReference {
         <!-- Written from the code by `./site --references`: change the Javadoc of the types, or the examples on the pages, instead. -->
 
         What programs use, and where it is shown at work. The Javadoc says the rest: units, ranges, threads, errors.
+
+            Of other packages, `Reconfiguration`, `Change` and `MemberId` are shown in [Growing a cluster](growing.md), `TlsOptions` in
+            [Security](security.md), and the starter's types in [Spring Boot](spring-boot.md).
         """;
 
     private TypesReference() {}
