@@ -554,6 +554,9 @@
                 <goals>
                   <goal>sign</goal>
                 </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                </configuration>
               </execution>
             </executions>
           </plugin>
