@@ -50,6 +50,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- Without the names of local variables, which are a tenth of the jars. -->
     <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
 
@@ -281,7 +282,6 @@
             <release>17</release>
             <showWarnings>true</showWarnings>
             <showDeprecation>true</showDeprecation>
-            <parameters>true</parameters>
             <compilerArgs>
               <arg>-Xlint:all,-processing</arg>
               <arg>-Werror</arg>

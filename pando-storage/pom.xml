@@ -14,6 +14,10 @@
   <name>Pando storage</name>
   <description>The log on disk.</description>
 
+  <properties>
+    <maven.compiler.parameters>false</maven.compiler.parameters>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>
