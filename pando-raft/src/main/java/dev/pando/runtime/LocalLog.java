@@ -246,9 +246,7 @@ final class LocalLog implements Log {
                 .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
                         "The member stopped while its log was compacted: the former snapshot counts, or this one.",
                         reason))));
-        delivery.loop()
-                .execute(() -> never.forEach(append -> append.fail(new NotDoneException(
-                        "The append was not sent before the member stopped: it will not be committed.", reason))));
+        delivery.loop().execute(() -> never.forEach(append -> append.failUnsent(reason)));
     }
 
     @Override

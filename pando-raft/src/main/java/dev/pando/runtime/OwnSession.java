@@ -2,7 +2,6 @@ package dev.pando.runtime;
 
 import dev.pando.Appended;
 import dev.pando.ClosedException;
-import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.core.entry.EntryKind;
@@ -102,8 +101,7 @@ final class OwnSession {
 
     void add(List<PendingAppend> appends) {
         if (closed != null) {
-            RaftException cause = closed;
-            route.complete(failures(appends, cause));
+            route.complete(failures(appends, closed));
             return;
         }
         if (refusal != null) {
@@ -271,9 +269,7 @@ final class OwnSession {
     private static List<Runnable> failures(Iterable<PendingAppend> appends, RaftException cause) {
         List<Runnable> completions = new ArrayList<>();
         for (PendingAppend append : appends) {
-            RaftException never = new NotDoneException(
-                    "The append was not sent before the member stopped: it will not be committed.", cause);
-            completions.add(() -> append.fail(never));
+            completions.add(() -> append.failUnsent(cause));
         }
         return completions;
     }

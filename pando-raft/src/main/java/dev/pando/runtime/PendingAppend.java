@@ -1,5 +1,7 @@
 package dev.pando.runtime;
 
+import dev.pando.NotDoneException;
+import dev.pando.RaftException;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /** Something of one of this member's callers, on its way into the log. */
@@ -67,5 +69,10 @@ abstract sealed class PendingAppend permits PendingPayload, PendingCommand {
             outcome().giveBack(); // its caller may have ended it by a way that PendingResult doesn't see
         }
         return isWithdrawn;
+    }
+
+    /** Its member takes no more, for this reason. */
+    final void failUnsent(RaftException reason) {
+        fail(new NotDoneException("The append was not sent: it will not be committed. " + reason.getMessage(), reason));
     }
 }

@@ -30,10 +30,11 @@ final class Requests {
     /**
      * A request that waits for the leader's answer.
      *
+     * @param request as it was sent
      * @param reply hears the answer
      * @param untilTick gives up then
      */
-    private record Forwarded(Consumer<Packet> reply, long untilTick) {}
+    private record Forwarded(Packet request, Consumer<Packet> reply, long untilTick) {}
 
     Requests(Node node) {
         this.node = node;
@@ -99,8 +100,10 @@ final class Requests {
         }
     }
 
-    /** There is a way to the leader again. */
+    /** There is a way to the leader again: what went the former one is not answered any more. Those who read need not hear of it. */
     void leaderReachable() {
+        refuseWhere(
+                f -> !(f.request() instanceof Packet.ReadIndex), "The connection to the leader was lost; ask again.");
         byQuorum.askAgain();
         byLease.askAgain();
     }
@@ -219,8 +222,9 @@ final class Requests {
             Predicate<Packet> way) {
         long id = node.nextRequestId();
         long untilTick = now + (long) patienceElectionTimeouts * node.electionTicks();
-        forwarded.put(id, new Forwarded(answer -> reply.accept(withId(answer, requestId)), untilTick));
-        if (!way.test(request.apply(id))) {
+        Packet packet = request.apply(id);
+        forwarded.put(id, new Forwarded(packet, answer -> reply.accept(withId(answer, requestId)), untilTick));
+        if (!way.test(packet)) {
             pass(id, new Packet.Refused(id, node.refusals().noLeader()));
         }
     }

@@ -150,4 +150,33 @@ final class RemovalTest {
                 "one of the others leads");
         cluster.runUntil(() -> old.closed().isDone(), 10_000, "the removed member stops");
     }
+
+    /** The leader is the same all the time, so nothing else says that its answer will not come. */
+    @Test
+    void whatWasLostWithTheConnectionToTheLeaderIsAskedForAgainAtOnce() {
+        Machine asked = others.get(1);
+        cluster.network().cut(asked.host(), leader.host());
+        CompletableFuture<Void> removal = SimulatedCluster.member(asked).removeAsync(id(others.get(0)));
+        cluster.runFor(10);
+
+        cluster.network().breakConnections(asked.host(), leader.host());
+        cluster.network().healAll();
+
+        cluster.runUntil(removal::isDone, 2_000, "it is answered");
+        assertThat(removal).isCompleted();
+        assertThat(cluster.leader()).isEqualTo(leader);
+    }
+
+    @Test
+    void whoAppendsWhileItsMemberLeavesIsToldSo() {
+        Machine leaving = others.get(0);
+        cluster.cutOff(leaving, cluster.othersThan(leaving));
+        CompletableFuture<Void> left = SimulatedCluster.member(leaving).leaveAsync();
+        cluster.runFor(10);
+
+        assertThat(failure(SimulatedCluster.append(leaving, "too late")))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessage("The append was not sent: it will not be committed. The member is leaving its cluster.");
+        assertThat(left).isNotDone();
+    }
 }
