@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** How this member comes into its cluster, whether it belongs to it, and how it goes. Owned by the node's loop. */
 final class Tenure {
+
+    /** For so many election timeouts a member whose removal is committed may get no nearer to applying it. */
+    private static final int STUCK_ELECTION_TIMEOUTS = 2;
+
     private final Node node;
     private final NodeParts parts;
     private volatile @Nullable Joiner joiner;
@@ -19,6 +23,11 @@ final class Tenure {
 
     /** The latest configuration that was applied with this member in it; 0 before the first. */
     private long sinceIndex;
+
+    /** Once its removal is committed: what was applied at the last tick, and for how many that has been so. */
+    private long appliedAtLastTick;
+
+    private int stuckTicks;
 
     /** Read by any thread. */
     private volatile boolean hasLeft;
@@ -36,6 +45,9 @@ final class Tenure {
         }
         if (retirement != null) {
             retirement.tick();
+        }
+        if (node.core().wasRemoved(self()) && !node.configuration().contains(self())) {
+            goIfStuck();
         }
     }
 
@@ -153,6 +165,15 @@ final class Tenure {
             future.complete(null);
             node.loop().execute(() -> node.stop(null));
         });
+    }
+
+    /** It goes when it has applied its removal. But it may wait for something damaged, and nobody sends it anything any more. */
+    private void goIfStuck() {
+        stuckTicks = node.appliedIndex() == appliedAtLastTick ? stuckTicks + 1 : 0;
+        appliedAtLastTick = node.appliedIndex();
+        if (stuckTicks > STUCK_ELECTION_TIMEOUTS * node.electionTicks() && !node.isStopped()) {
+            removed();
+        }
     }
 
     /** It does not belong to its cluster any more, for good. */

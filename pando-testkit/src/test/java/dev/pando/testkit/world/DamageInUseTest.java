@@ -12,6 +12,7 @@ import dev.pando.Listener;
 import dev.pando.MemberEvent;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.RemovedException;
 import dev.pando.Snapshot;
 import dev.pando.StorageFailedException;
 import dev.pando.runtime.LocalMember;
@@ -330,6 +331,11 @@ final class DamageInUseTest {
                 .isEqualTo(31);
         cluster.runFor(10_000); // it is not found again and again
         isMended(cluster, machine);
+
+        machine.kill(); // the next process finds it on the disk still, and does without it as well
+        cluster.up(machine, Startup.Intent.RESUME);
+        isMended(cluster, machine);
+        cluster.await(SimulatedCluster.append(machine, "it goes on"));
     }
 
     private static SimulatedCluster withMachines(int members) {
@@ -572,5 +578,28 @@ final class DamageInUseTest {
                 () -> SimulatedCluster.member(away).status().lastIndex() >= 2 * COUNT, 60_000, "it has what it missed");
         assertThat(cluster.leader()).isEqualTo(third);
         cluster.await(SimulatedCluster.append(leader, "it goes on"));
+    }
+
+    /** It can't apply the entry that removes it, and is sent no more of the log up to the others' snapshots. */
+    @Test
+    void aMemberThatIsRemovedWhileItWaitsForASnapshotStops() {
+        SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
+        Machine leader = cluster.leader();
+        Machine machine = cluster.othersThan(leader).get(0);
+        compact(machine, 50);
+        cluster.runFor(1_000);
+        machine.kill();
+        flipInSnapshot(machine);
+        cluster.up(machine, Startup.Intent.RESUME);
+        LocalMember member = SimulatedCluster.member(machine);
+        cluster.runFor(500);
+
+        cluster.await(SimulatedCluster.member(leader).removeAsync(member.self().id()));
+        cluster.runFor(500);
+        append(cluster, "later", COUNT);
+        compact(leader, 2 * COUNT);
+
+        cluster.runUntil(member.closed()::isDone, 20_000, "it has stopped");
+        assertThatThrownBy(member.closed()::join).hasCauseInstanceOf(RemovedException.class);
     }
 }
