@@ -405,6 +405,7 @@ public final class Cluster implements Machine.Owner {
             return;
         }
         leaves(machine);
+        expelled.remove(machine); // it is leaving as long as it asks for that, whatever another one is answered
         member.leaveAsync().whenComplete((done, failure) -> {
             if (failure == null) {
                 left(machine);
@@ -554,6 +555,7 @@ public final class Cluster implements Machine.Owner {
 
     private void mendedInUse(Machine machine) {
         reached.reached(Situation.MENDED_IN_USE);
+        history.mendedInUse(machine);
         disks.mendedOne(machine);
     }
 

@@ -9,6 +9,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.runtime.Witness;
+import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.world.Machine;
@@ -104,6 +105,14 @@ public final class ClusterHistory {
         }
     }
 
+    /** Something was mended while its member ran, or given up since a snapshot stands for it. */
+    public void mendedInUse(Machine machine) {
+        MemberHistory member = on(machine);
+        if (member != null && member.store != null) {
+            member.givenUpIndex = Math.max(member.givenUpIndex, member.store.baseIndex());
+        }
+    }
+
     /** Nothing is damaged there any more. */
     public void isWhole(Machine machine) {
         suspects.remove(machine);
@@ -158,6 +167,9 @@ public final class ClusterHistory {
     private final class MemberWitness implements Witness {
         private final Machine machine;
         private @Nullable MemberHistory known;
+
+        /** Damage that an earlier process has left as it is; null if none was met. */
+        private @Nullable CorruptLogException givenUp;
 
         MemberWitness(Machine machine) {
             this.machine = machine;
@@ -236,7 +248,7 @@ public final class ClusterHistory {
             try {
                 return store.read(index, index, Integer.MAX_VALUE).get(0);
             } catch (IOException unreadable) {
-                if (!member.isDamaged() && !suspects.contains(machine)) {
+                if (!member.isDamaged() && !suspects.contains(machine) && !isGivenUp(unreadable, index, member)) {
                     onViolation.accept(
                             new Violation("DurableIsFound", member + " can't read " + index + " again", unreadable));
                 }
@@ -245,6 +257,17 @@ public final class ClusterHistory {
                 List<LogEntry> written = index <= member.durable.size() ? member.durable : member.log;
                 return written.get((int) index - 1);
             }
+        }
+
+        /** It is in the way of the entries behind it too, until the member has examined that segment. */
+        private boolean isGivenUp(IOException unreadable, long index, MemberHistory member) {
+            if (!(unreadable instanceof CorruptLogException damage)) {
+                return false;
+            }
+            if (index <= member.givenUpIndex) {
+                givenUp = damage;
+            }
+            return givenUp != null && givenUp.file().equals(damage.file()) && givenUp.offset() == damage.offset();
         }
 
         @Override

@@ -72,6 +72,9 @@ public final class MemberHistory {
     /** Its disk was wiped or damaged: it may have lost what it had made durable, as long as it says so. */
     boolean damaged;
 
+    /** Up to where it did without its log when damage was last mended: that may be on its disk still, as it was. */
+    long givenUpIndex;
+
     /** Its disk has lost term and vote: it begins with others, and what it had voted for itself counts no more. */
     boolean voteLost;
 
