@@ -51,6 +51,11 @@ final class EntryCache extends ByValue {
         return bytesAfter(firstIndex - 1);
     }
 
+    /** Of one record; 0 if none is here. */
+    long meanBytes() {
+        return bytes() / Math.max(1, nextIndex - firstIndex);
+    }
+
     /** Bytes of the records after {@code index} that are here. */
     long bytesAfter(long index) {
         long from = Math.max(index + 1, firstIndex);

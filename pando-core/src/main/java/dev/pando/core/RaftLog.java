@@ -190,6 +190,11 @@ final class RaftLog extends ByValue {
         return cache.contains(index);
     }
 
+    /** Whether the entries from this one on are in memory, or could be if they are as large as those that are. */
+    boolean wouldFitInMemory(long from) {
+        return from >= cache.firstIndex() || (lastIndex() + 1 - from) * cache.meanBytes() <= options.cacheBytes();
+    }
+
     /** Entries that are in memory, from {@code from} on: as many as fit, but at least one. */
     List<LogEntry> slice(long from, int maxBytes) {
         return cache.slice(from, cache.lastWithin(from, maxBytes));

@@ -169,11 +169,11 @@ final class Replication {
         }
     }
 
-    /** Up to where all who answer have the log: what was sent may have to be sent again. */
+    /** Up to where all who answer have the log, but for those who get it from disk anyway: what was sent may have to be sent again. */
     long acknowledgedIndex(LeaderState leader) {
         long acknowledged = log.lastIndex();
         for (Progress progress : leader.followers.values()) {
-            if (!progress.isSilent(state.options)) {
+            if (!progress.isSilent(state.options) && log.wouldFitInMemory(progress.nextIndex)) {
                 acknowledged = Math.min(acknowledged, progress.matchIndex);
             }
         }

@@ -77,16 +77,31 @@ class EntriesInMemoryTest {
     }
 
     @Test
-    void whoLagsBeyondTheCacheIsServedFromMemoryAsSoonAsItIsWithin() {
-        Member leader = leading(10, 30);
-        leader.receive(rejected(C, A, 2, 30, 2, 2));
+    void whoLagsBeyondTheCacheHoldsNoEntriesInMemoryUntilItIsWithin() {
+        Member leader = leading(UNNEEDED_SHARE, 60);
+
+        leader.receive(rejected(C, A, 2, 60, 2, 2));
         assertThat(leader.drain().loads()).containsExactly(new Ready.Load(C, 3, 1 << 20));
-        List<LogEntry> loaded =
-                indexes(3, 20).stream().map(index -> data(index, 2, 0, TEXT)).toList();
-        leader.core.step(new Event.Loaded(C, 3, loaded));
+        load(leader, 3, 40);
+        leader.receive(appended(C, A, 2, 40));
+        assertThat(leader.drain().loads()).containsExactly(new Ready.Load(C, 41, 1 << 20));
+
+        leader.propose(TEXT, TEXT, TEXT);
         leader.drain();
-        leader.receive(appended(C, A, 2, 20));
-        assertThat(sentFromMemory(leader, C)).isEqualTo(indexes(21, 30));
+        leader.persisted();
+        leader.receive(appended(B, A, 2, 63));
+        leader.drain();
+        leader.drain();
+        leader.receive(appended(C, A, 2, 60)); // it had these after all
+
+        assertThat(sentFromMemory(leader, C)).isEqualTo(indexes(61, 63));
+    }
+
+    private static void load(Member leader, long from, long to) {
+        List<LogEntry> loaded =
+                indexes(from, to).stream().map(index -> data(index, 2, 0, TEXT)).toList();
+        leader.core.step(new Event.Loaded(C, from, loaded));
+        leader.drain();
     }
 
     @Test
