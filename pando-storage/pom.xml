@@ -15,6 +15,7 @@
   <description>The log on disk.</description>
 
   <properties>
+    <!-- No program calls this module itself, and the names would only make its jar larger. -->
     <maven.compiler.parameters>false</maven.compiler.parameters>
   </properties>
 
