@@ -420,7 +420,7 @@ final class Node {
         parts.readerLoop().execute(() -> {
             List<LogEntry> entries;
             try {
-                entries = parts.store().read(load.fromIndex(), Long.MAX_VALUE, load.maxBytes());
+                entries = parts.store().readOnce(load.fromIndex(), load.maxBytes());
             } catch (IOException e) {
                 upkeep.found(e, () -> load(load));
                 return;

@@ -52,7 +52,7 @@ public interface Disk {
     }
 
     /**
-     * As {@link #open}, for a file that is only read, once, to see whether it is still right: what the disk has, where that can be, and
+     * As {@link #open}, for a file that is only read, once, to see whether it is still right or to pass it on: what the disk has, where that can be, and
      * not what the system's cache still knows. What others have in the cache stays there.
      */
     default File openToCheck(Path path) throws IOException {

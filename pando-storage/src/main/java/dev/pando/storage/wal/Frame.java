@@ -39,7 +39,7 @@ record Frame(FrameHeader header, int crc, long offset, SegmentKey key, ByteBuffe
         int end = (int) Math.max(first, Math.min(header.count() - 1, to - header.firstIndex()) + 1);
         int begin = skip(header.headLength(), 0, first);
         byte[] records = new byte[skip(begin, first, end) - begin];
-        skip(begin + records.length, end, header.count());
+        skip(begin + records.length, end, header.count()); // the rest of the directory has to fit, too
         window.get(at + begin, records);
         LogEntry[] entries = new LogEntry[end - first];
         int used = 0;

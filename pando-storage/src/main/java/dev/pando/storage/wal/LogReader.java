@@ -15,13 +15,18 @@ final class LogReader {
     /** Enough for what lies between two points of an index, unless it is a single large entry or was mostly cut. */
     private static final int WINDOW_BYTES = SegmentIndex.INTERVAL_BYTES + 2 * FrameHeader.MAX_SHARED_BYTES;
 
+    /** Of one read past the system's cache, where nothing is read ahead. */
+    private static final int UNCACHED_WINDOW_BYTES = 252 << 10;
+
+    private final Disk disk;
     private final SegmentChain chain;
     private final SealedSegments sealedSegments;
 
     /** Of the whole log, as it is now. */
     private final TermRuns terms;
 
-    LogReader(SegmentChain chain, SealedSegments sealedSegments, TermRuns terms) {
+    LogReader(Disk disk, SegmentChain chain, SealedSegments sealedSegments, TermRuns terms) {
+        this.disk = disk;
         this.chain = chain;
         this.sealedSegments = sealedSegments;
         this.terms = terms;
@@ -47,6 +52,60 @@ final class LogReader {
             next += more.size();
         }
         return Entries.of(found);
+    }
+
+    /** As {@link dev.pando.storage.LogStore#readOnce} says. */
+    List<LogEntry> readOnce(long from, int maxBytes) throws IOException {
+        List<LogEntry> found = chain.locate(from) instanceof SegmentChain.InSealed sealed
+                ? readUncached(sealed.segment(), from, maxBytes)
+                : List.of();
+        return found.isEmpty() ? read(from, Long.MAX_VALUE, maxBytes) : found;
+    }
+
+    /** Empty where anything is out of the ordinary: {@link #read} sees to that. */
+    private List<LogEntry> readUncached(Segment segment, long from, int maxBytes) {
+        try {
+            List<SegmentIndex.Span> spans = spansWithin(segment, from, maxBytes);
+            return spans.isEmpty() ? List.of() : readUncached(segment, from, spans);
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    private List<LogEntry> readUncached(Segment segment, long from, List<SegmentIndex.Span> spans) throws IOException {
+        SegmentIndex.Span last = spans.get(spans.size() - 1);
+        List<LogEntry> found = new ArrayList<>((int) (last.limitIndex() - from));
+        try (SegmentFile file = SegmentFile.toCheck(disk, segment.path())) {
+            FrameCursor cursor = new FrameCursor(
+                    file, segment.key(), spans.get(0).offset(), last.endOffset(), UNCACHED_WINDOW_BYTES);
+            for (SegmentIndex.Span span : spans) {
+                cursor.moveTo(span.offset());
+                found.addAll(readFrames(cursor, segment.path(), span, from + found.size(), Long.MAX_VALUE));
+                if (from + found.size() < span.limitIndex()) {
+                    break; // at damage
+                }
+            }
+        }
+        return Entries.of(found);
+    }
+
+    /** From the one with an entry on, as many as so many bytes of the file hold; none of a segment that is known to be damaged. */
+    private List<SegmentIndex.Span> spansWithin(Segment segment, long from, int maxBytes) throws IOException {
+        SealedSegments.Open open = sealedSegments.acquire(segment);
+        open.file().release();
+        List<SegmentIndex.Span> spans = new ArrayList<>();
+        long next = from;
+        long bytes = 0;
+        while (open.isWhole() && next < segment.limitIndex()) {
+            SegmentIndex.Span span = open.index().span(next, segment.limitIndex());
+            bytes += span.endOffset() - span.offset();
+            if (bytes > maxBytes || span.limitIndex() <= next) {
+                break;
+            }
+            spans.add(span);
+            next = span.limitIndex();
+        }
+        return spans;
     }
 
     /** Entries from an index on, as far as one read goes; empty if the log has none. */
@@ -114,8 +173,13 @@ final class LogReader {
      */
     static List<LogEntry> readFrames(
             Disk.File file, Path path, SegmentKey key, SegmentIndex.Span span, long from, long to) throws IOException {
+        return readFrames(
+                new FrameCursor(file, key, span.offset(), span.endOffset(), WINDOW_BYTES), path, span, from, to);
+    }
+
+    private static List<LogEntry> readFrames(FrameCursor cursor, Path path, SegmentIndex.Span span, long from, long to)
+            throws IOException {
         long last = Math.min(to, span.limitIndex() - 1);
-        FrameCursor cursor = new FrameCursor(file, key, span.offset(), span.endOffset(), WINDOW_BYTES);
         List<LogEntry> found = new ArrayList<>();
         try {
             while (from + found.size() <= last && cursor.position() < span.endOffset()) {

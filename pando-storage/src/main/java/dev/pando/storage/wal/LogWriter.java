@@ -73,7 +73,7 @@ final class LogWriter {
         this.room = new SegmentRoom(spares);
         this.counts = counts;
         this.runs = found.runs();
-        this.reader = new LogReader(chain, sealedSegments, runs);
+        this.reader = new LogReader(disk, chain, sealedSegments, runs);
         this.configurations = found.configurations();
         this.end = found.end();
         this.commitIndex =

@@ -44,7 +44,7 @@ final class SegmentFile implements Disk.File {
         return new SegmentFile(disk.open(path), path, false, 0);
     }
 
-    /** As {@link #open}, for whoever reads all of it once, to check it. */
+    /** As {@link #open}, for whoever reads all of it once, to check it or to pass it on. */
     static SegmentFile toCheck(Disk disk, Path path) throws IOException {
         return new SegmentFile(disk.openToCheck(path), path, false, 0);
     }

@@ -172,6 +172,12 @@ public final class SegmentedLog implements LogStore {
     }
 
     @Override
+    public List<LogEntry> readOnce(long from, int maxBytes) throws IOException {
+        checkUsable();
+        return writer.reader().readOnce(from, maxBytes);
+    }
+
+    @Override
     public long compact(long upTo) throws IOException {
         checkUsable();
         try {

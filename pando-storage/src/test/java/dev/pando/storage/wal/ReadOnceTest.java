@@ -1,0 +1,95 @@
+package dev.pando.storage.wal;
+
+import static dev.pando.storage.testing.LogStoreContract.append;
+import static dev.pando.storage.testing.LogStoreContract.entries;
+import static dev.pando.storage.testing.LogStoreContract.replace;
+import static dev.pando.storage.testing.LogStoreContract.term;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.Disk;
+import dev.pando.storage.FileDisk;
+import dev.pando.storage.LogStore;
+import dev.pando.storage.testing.MemoryDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What is read past the system's cache is what any other read gives. */
+class ReadOnceTest {
+
+    private static final int SEGMENT_BYTES = 1 << 20;
+
+    /** Several segments of many spans each, with cuts, and with entries that are larger than one read. */
+    private static LogStore written(Disk disk, Path directory) throws IOException {
+        LogStore store = SegmentedLog.open(
+                disk, directory, LogModel.GROUP, Damage.options().withSegmentBytes(SEGMENT_BYTES), false);
+        for (int term = 1; term <= 12; term++) {
+            long from = Math.max(1, store.lastIndex() - 20);
+            store.write(
+                    List.of(term(term, null), replace(from, entries(from, from, term, term % 5 == 0 ? 300_000 : 0))));
+            store.write(List.of(append(entries(from + 1, from + 100, term, 2_001))));
+        }
+        return store;
+    }
+
+    /** Until the log ends, or something is damaged. */
+    private static List<LogEntry> readOn(LogStore store, long from, int maxBytes) throws IOException {
+        List<LogEntry> all = new ArrayList<>();
+        try {
+            while (from + all.size() <= store.lastIndex()) {
+                List<LogEntry> some = store.readOnce(from + all.size(), maxBytes);
+                assertThat(Entries.bytesOf(some))
+                        .isLessThanOrEqualTo(Math.max(maxBytes, some.get(0).length()));
+                all.addAll(some);
+            }
+        } catch (CorruptLogException e) {
+            assertThatThrownBy(() -> store.read(from + all.size(), Long.MAX_VALUE, maxBytes))
+                    .hasMessage(e.getMessage());
+        }
+        return all;
+    }
+
+    @Test
+    void real_files_give_the_log_from_anywhere_within_the_bound(@TempDir Path directory) throws IOException {
+        try (LogStore store = written(new FileDisk(), directory)) {
+            List<LogEntry> log = LogModel.readAll(store);
+
+            for (int maxBytes : List.of(10_000, 100_000, 600_000, Integer.MAX_VALUE)) {
+                for (int from = 1; from <= log.size(); from += 97) {
+                    assertThat(readOn(store, from, maxBytes)).isEqualTo(log.subList(from - 1, log.size()));
+                }
+            }
+            assertThat(store.readOnce(log.size() + 1L, SEGMENT_BYTES)).isEmpty();
+        }
+    }
+
+    @Test
+    void damage_ends_it_where_it_ends_any_read() throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+        try (LogStore store = written(disk, Damage.DIRECTORY)) {
+            List<LogEntry> log = LogModel.readAll(store);
+            disk.flip(SegmentNames.log(Damage.LOG, 1), 110_000, 1);
+
+            List<LogEntry> read = readOn(store, 1, SEGMENT_BYTES);
+
+            assertThat(read).hasSizeBetween(30, 53).isEqualTo(log.subList(0, read.size()));
+        }
+    }
+
+    @Test
+    void what_has_rotted_below_the_cache_is_taken_from_the_cache() throws IOException {
+        MemoryDisk cache = new MemoryDisk();
+        written(cache, Damage.DIRECTORY).close();
+
+        try (LogStore store = Damage.open(new CachedDisk(cache, SegmentNames.log(Damage.LOG, 1), 110_000))) {
+            assertThat(readOn(store, 1, SEGMENT_BYTES)).isEqualTo(LogModel.readAll(store));
+        }
+    }
+}
