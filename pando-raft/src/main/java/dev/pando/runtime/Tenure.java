@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Tenure {
 
     /** For so many election timeouts a member whose removal is committed may get no nearer to applying it. */
-    private static final int STUCK_ELECTION_TIMEOUTS = 2;
+    private static final int STUCK_ELECTION_TIMEOUTS = 10;
 
     private final Node node;
     private final NodeParts parts;
