@@ -11,6 +11,7 @@ import dev.pando.core.message.Message;
 import dev.pando.runtime.Witness;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.SnapshotStore;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.world.Machine;
 import java.io.IOException;
@@ -108,8 +109,12 @@ public final class ClusterHistory {
     /** Something was mended while its member ran, or given up since a snapshot stands for it. */
     public void mendedInUse(Machine machine) {
         MemberHistory member = on(machine);
-        if (member != null && member.store != null) {
-            member.givenUpIndex = Math.max(member.givenUpIndex, member.store.baseIndex());
+        if (member == null || member.store == null) {
+            return;
+        }
+        SnapshotStore.Snapshot snapshot = member.store.snapshots().current();
+        if (snapshot != null && snapshot.point().index() == member.store.baseIndex()) { // as it is after giving up
+            member.givenUpIndex = Math.max(member.givenUpIndex, snapshot.point().index());
         }
     }
 
