@@ -38,9 +38,25 @@ final class RestartCommand implements Callable<Integer> {
                     + " p99_us and p99_after_us. Default: none.")
     private int rate;
 
+    @Option(
+            names = "--rounds",
+            defaultValue = "1",
+            description = "So often, in one JVM, each time with a new group: in the first round the JIT compiler is"
+                    + " measured too. Default: 1.")
+    private int rounds;
+
     @Override
     public Integer call() throws Exception {
-        try (Group group = options.start(Scratch.create())) {
+        for (int round = 1; round <= rounds; round++) {
+            Scratch scratch = Scratch.create();
+            measure(scratch, round);
+            scratch.delete();
+        }
+        return 0;
+    }
+
+    private void measure(Scratch scratch, int round) throws Exception {
+        try (Group group = options.start(scratch)) {
             LoadGenerator load = group.load();
             long before = whileDown ? BEFORE : entries;
             load.append(before, inFlight);
@@ -51,7 +67,7 @@ final class RestartCommand implements Callable<Integer> {
                 load.append(entries, inFlight);
             }
             ObjectNode result =
-                    options.header(whileDown ? "catchup" : "restart").put("entries", entries);
+                    options.header(whileDown ? "catchup" : "restart").put("entries", entries).put("first_round", round == 1);
             if (rate > 0) {
                 catchUpUnderLoad(group, follower, load, result);
                 result.set("p99_after_us", load.open(rate, SECONDS).get("p99_us"));
@@ -60,7 +76,6 @@ final class RestartCommand implements Callable<Integer> {
             }
             options.emit(result);
         }
-        return 0;
     }
 
     private void catchUpUnderLoad(Group group, int follower, LoadGenerator load, ObjectNode result) throws Exception {

@@ -21,11 +21,15 @@ record Scratch(Path dir, Path ram) {
         Path ram = Files.isDirectory(MEMORY)
                 ? Files.createTempDirectory(MEMORY, "compare")
                 : Files.createDirectory(dir.resolve("ram"));
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            delete(dir);
-            delete(ram);
-        }));
-        return new Scratch(dir, ram);
+        Scratch scratch = new Scratch(dir, ram);
+        Runtime.getRuntime().addShutdownHook(new Thread(scratch::delete));
+        return scratch;
+    }
+
+    /** Sooner than that. */
+    void delete() {
+        delete(dir);
+        delete(ram);
     }
 
     private static void delete(Path dir) {

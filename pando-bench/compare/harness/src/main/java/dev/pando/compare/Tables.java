@@ -71,13 +71,13 @@ final class Tables {
         section(
                 "restart",
                 "A follower that starts again with all entries on its disk",
-                List.of("label", "entries", PEER),
+                List.of("label", "entries", "first_round", PEER),
                 List.of("start_call_s", "recovered_s", "same_as_leader"));
         section(
                 "catchup",
                 "A follower that starts again, after entries were appended while it was down",
-                List.of("entries", PEER),
-                List.of("start_call_s", "recovered_s", "same_as_leader"));
+                List.of("label", "entries", "rate", "first_round", PEER),
+                List.of("start_call_s", "recovered_s", "same_as_leader", "p99_us", "p99_after_us", "consistent"));
         section("idle", "Held of the heap", List.of(PEER), List.of("heap_bytes_per_member"));
         section(
                 "verify",
