@@ -14,6 +14,9 @@ import picocli.CommandLine.Option;
                 "Throughput and latency: a closed loop for each of --in-flight, or an open loop for each of --rate, in"
                         + " one JVM, in this order.")
 final class RunCommand implements Callable<Integer> {
+    /** A fixed rate takes other ways through a library, which are compiled anew: it gets this part of the warm-up again. */
+    private static final int OPEN_WARM_UP_SHARE = 4;
+
     @Mixin
     private GroupOptions options = new GroupOptions();
 
@@ -46,6 +49,7 @@ final class RunCommand implements Callable<Integer> {
                 emit("run", load.closed(each, seconds), group, load);
             }
             for (int each : rates) {
+                load.open(each, warmUp / OPEN_WARM_UP_SHARE);
                 emit("open", load.open(each, seconds), group, load);
             }
         }
