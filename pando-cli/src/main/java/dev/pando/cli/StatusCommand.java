@@ -17,10 +17,10 @@ import picocli.CommandLine.Option;
             "Shows how the cluster is doing, as its leader sees it, or the member that answers first where nobody leads.",
             "With --json: one object with clusterId, member (who says so), term, leader, commitIndex, appliedIndex,"
                     + " lastIndex, canCommit, obstacle (why nothing would be committed now), spareVoters (how many may"
-                    + " be lost so that the others still commit), level (the protocol level that the cluster has reached),"
+                    + " be lost so that the others still commit), protocolLevel (the protocol level that the cluster has reached),"
                     + " members with id, address, role, state, matchIndex, lag"
                     + " (entries behind the leader), percent (of the log that it has), lastContactMs (since the leader"
-                    + " heard from it), roundTripMicros and level (the highest that it knows), machines where there are some, vitals (what the member measures of"
+                    + " heard from it), roundTripMicros and protocolLevel (the highest that it knows), machines where there are some, vitals (what the member measures of"
                     + " itself), and events (the latest elections, changes of the membership and troubles). What is not"
                     + " known is null. docs/observability.md tells the rest."
         })
