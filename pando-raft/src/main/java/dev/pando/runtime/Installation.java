@@ -30,7 +30,7 @@ final class Installation {
         this.applier = applier;
     }
 
-    /** At the start of the member. */
+    /** At the start of the member, and where entries are given up that were still to be applied. */
     void resume() {
         if (parts.store().snapshots().current() != null) {
             applier.hold();

@@ -274,6 +274,14 @@ final class Node {
         }
     }
 
+    /** The log begins after the snapshot, which may be another member's, and ahead of what was applied here. */
+    void gaveUpTo(long base) {
+        step(new Event.Compacted(base));
+        if (applier.applied() < base) {
+            installation.resume();
+        }
+    }
+
     /** All of a snapshot is here, and right. */
     void fetched(MemberId from, SnapshotPoint point) {
         witness.fetched(core, from);

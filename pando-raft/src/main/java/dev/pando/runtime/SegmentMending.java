@@ -1,7 +1,6 @@
 package dev.pando.runtime;
 
 import dev.pando.MemberEvent;
-import dev.pando.core.Event;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
@@ -345,7 +344,7 @@ final class SegmentMending {
             on(parts.writerLoop(), () -> {
                 long base = parts.store().beginAfterSnapshot();
                 onNode(() -> {
-                    node.step(new Event.Compacted(base));
+                    node.gaveUpTo(base);
                     if (base < missing.lastIndex()) {
                         giveUp(damage);
                     } else {
