@@ -102,8 +102,8 @@ public interface Member extends AutoCloseable {
     /**
      * Removes another member from the cluster: one that is lost for good, and that the others would otherwise count for
      * ever. May be called on any member; waits until the removal is committed. Who is not there is removed already. One
-     * that still runs is removed as well, and stops with {@link RemovedException}, if it lags before its listeners have all
-     * entries up to then; where it can be asked, have it
+     * that still runs is removed as well, and stops with {@link RemovedException} (its listeners may then lack the last
+     * entries, if it lags); where it can be asked, have it
      * {@link #leave} instead. A removed member's data can't be used again.
      *
      * @param member whose id is in {@link #roster}
