@@ -4,14 +4,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.ReadOnlyFileSystemException;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 
 /** A file that is read past the system's cache, in whole blocks. */
 final class FileDiskUncached implements Disk.File {
     private static final int BUFFER_BYTES = 256 << 10;
 
-    /** Memory outside of the heap is given back late, and files are opened one after the other: one buffer does for all. */
-    private static final AtomicReference<ByteBuffer> SPARE = new AtomicReference<>();
+    /** Memory outside of the heap is given back late, so buffers are used again: enough for the readers of several members at once. */
+    private static final Queue<ByteBuffer> SPARES = new ArrayBlockingQueue<>(8);
 
     private final FileChannel channel;
 
@@ -20,7 +21,7 @@ final class FileDiskUncached implements Disk.File {
 
     FileDiskUncached(FileChannel channel) {
         this.channel = channel;
-        ByteBuffer spare = SPARE.getAndSet(null);
+        ByteBuffer spare = SPARES.poll();
         this.blocks = spare == null
                 ? ByteBuffer.allocateDirect(BUFFER_BYTES + Disk.BLOCK_BYTES).alignedSlice(Disk.BLOCK_BYTES)
                 : spare;
@@ -52,7 +53,7 @@ final class FileDiskUncached implements Disk.File {
     public synchronized void close() throws IOException {
         if (channel.isOpen()) {
             channel.close();
-            SPARE.set(blocks);
+            SPARES.offer(blocks);
         }
     }
 
