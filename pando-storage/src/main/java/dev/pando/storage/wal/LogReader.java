@@ -66,13 +66,13 @@ final class LogReader {
     private List<LogEntry> readUncached(Segment segment, long from, int maxBytes) {
         try {
             List<SegmentIndex.Span> spans = spansWithin(segment, from, maxBytes);
-            return spans.isEmpty() ? List.of() : readUncached(segment, from, spans);
+            return spans.isEmpty() ? List.of() : readSpans(segment, from, spans);
         } catch (IOException e) {
             return List.of();
         }
     }
 
-    private List<LogEntry> readUncached(Segment segment, long from, List<SegmentIndex.Span> spans) throws IOException {
+    private List<LogEntry> readSpans(Segment segment, long from, List<SegmentIndex.Span> spans) throws IOException {
         SegmentIndex.Span last = spans.get(spans.size() - 1);
         List<LogEntry> found = new ArrayList<>((int) (last.limitIndex() - from));
         try (SegmentFile file = SegmentFile.toCheck(disk, segment.path())) {

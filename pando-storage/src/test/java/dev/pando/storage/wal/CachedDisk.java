@@ -13,6 +13,7 @@ final class CachedDisk extends ForwardingDisk {
     private final long offset;
     private boolean isRotten = true;
     private boolean isOutOfHandles;
+    private long uncachedBytes;
 
     CachedDisk(MemoryDisk cache, Path file, long offset) {
         super(cache);
@@ -22,6 +23,11 @@ final class CachedDisk extends ForwardingDisk {
 
     boolean isRotten() {
         return isRotten;
+    }
+
+    /** How much was read past the cache. */
+    long uncachedBytes() {
+        return uncachedBytes;
     }
 
     /** No file can be opened for now. */
@@ -56,6 +62,7 @@ final class CachedDisk extends ForwardingDisk {
         public int read(ByteBuffer target, long position) throws IOException {
             int start = target.position();
             int length = super.read(target, position);
+            uncachedBytes += isUncached ? length : 0;
             if (isTheOne && isUncached && isRotten && position <= offset && offset < position + length) {
                 int at = start + (int) (offset - position);
                 target.put(at, (byte) (target.get(at) ^ 1));

@@ -92,4 +92,19 @@ class ReadOnceTest {
             assertThat(readOn(store, 1, SEGMENT_BYTES)).isEqualTo(LogModel.readAll(store));
         }
     }
+
+    @Test
+    void a_sealed_segment_is_read_past_the_cache() throws IOException {
+        MemoryDisk cache = new MemoryDisk();
+        written(cache, Damage.DIRECTORY).close();
+        CachedDisk disk = new CachedDisk(cache, SegmentNames.log(Damage.LOG, 2), 110_000);
+        try (LogStore store = Damage.open(disk)) {
+            long before = disk.uncachedBytes();
+
+            long given = Entries.bytesOf(store.readOnce(1, 150_000));
+
+            assertThat(given).isPositive();
+            assertThat(disk.uncachedBytes() - before).isBetween(given, 150_000L);
+        }
+    }
 }
