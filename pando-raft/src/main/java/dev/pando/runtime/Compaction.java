@@ -1,7 +1,6 @@
 package dev.pando.runtime;
 
 import dev.pando.NotDoneException;
-import dev.pando.core.Event;
 import dev.pando.core.FollowerStatus;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
@@ -179,7 +178,7 @@ final class Compaction {
                 long base = store.compact(upTo);
                 node.loop().execute(() -> {
                     if (!node.isStopped()) {
-                        node.step(new Event.Compacted(base));
+                        node.compacted(base);
                         node.roomMade();
                     }
                 });

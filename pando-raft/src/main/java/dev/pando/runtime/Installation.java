@@ -30,11 +30,18 @@ final class Installation {
         this.applier = applier;
     }
 
-    /** At the start of the member, and where entries are given up that were still to be applied. */
+    /** At the start of the member. */
     void resume() {
         if (parts.store().snapshots().current() != null) {
             applier.hold();
             load();
+        }
+    }
+
+    /** Entries were dropped. They need not have been applied here: the snapshot that covers them may be a copy of another member's. */
+    void compacted(long base) {
+        if (applier.applied() < base) {
+            resume();
         }
     }
 

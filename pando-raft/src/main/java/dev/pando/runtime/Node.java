@@ -274,12 +274,10 @@ final class Node {
         }
     }
 
-    /** The log begins after the snapshot, which may be another member's, and ahead of what was applied here. */
-    void gaveUpTo(long base) {
+    /** The stored log now begins after this index. */
+    void compacted(long base) {
         step(new Event.Compacted(base));
-        if (applier.applied() < base) {
-            installation.resume();
-        }
+        installation.compacted(base);
     }
 
     /** All of a snapshot is here, and right. */

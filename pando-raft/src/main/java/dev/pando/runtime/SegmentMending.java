@@ -344,7 +344,7 @@ final class SegmentMending {
             on(parts.writerLoop(), () -> {
                 long base = parts.store().beginAfterSnapshot();
                 onNode(() -> {
-                    node.gaveUpTo(base);
+                    node.compacted(base);
                     if (base < missing.lastIndex()) {
                         giveUp(damage);
                     } else {

@@ -602,4 +602,27 @@ final class DamageInUseTest {
         cluster.runUntil(member.closed()::isDone, 20_000, "it has stopped");
         assertThatThrownBy(member.closed()::join).hasCauseInstanceOf(RemovedException.class);
     }
+
+    /** It waits for entries that nobody has, and meanwhile gets a later snapshot for its damaged one. */
+    @Test
+    void whoGivesUpEntriesThatItHasNotAppliedGoesOnFromTheSnapshot() {
+        SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
+        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        compact(machine, 10);
+        cluster.othersThan(machine).forEach(other -> compact(other, COUNT));
+        cluster.runFor(1_000);
+        machine.kill();
+        flip(machine, "line 20 ");
+        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.runUntil(() -> count(machine, MemberEvent.Kind.DAMAGED) == 1, 5_000, "it waits for the entry");
+        flipInSnapshot(machine);
+        assertThatThrownBy(() -> events(machine)).isInstanceOf(StorageFailedException.class);
+
+        append(cluster, "later", 1);
+        cluster.runFor(30_000);
+
+        assertThat(SimulatedCluster.member(machine).status().appliedIndex())
+                .isEqualTo(SimulatedCluster.member(cluster.leader()).status().lastIndex());
+        assertThat(events(machine)).containsExactly("events");
+    }
 }
