@@ -32,9 +32,11 @@ final class TransferMutants {
                     "Appends that came during a transfer are forgotten when it comes to nothing.",
                     RAFT.edit("runtime/Appends", """
                             void tick() {
+                                becomeReady();
                                 takeWhatWaits();
                             """, """
                             void tick() {
+                                becomeReady();
                                 if (admission != null && !isHandingOver()) {
                                     waiting.clear();
                                 }

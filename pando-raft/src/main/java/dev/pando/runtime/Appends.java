@@ -470,8 +470,9 @@ final class Appends {
         return node.core().transferTarget() != null;
     }
 
-    /** A transfer may have come to nothing: then this leader goes on with what waits. */
+    /** This leader goes on with what waits where a transfer has come to nothing, or a snapshot has brought it into its own term. */
     void tick() {
+        becomeReady();
         takeWhatWaits();
     }
 

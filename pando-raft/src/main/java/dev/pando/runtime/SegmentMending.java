@@ -345,7 +345,7 @@ final class SegmentMending {
                 long base = parts.store().beginAfterSnapshot();
                 onNode(() -> {
                     node.compacted(base);
-                    if (base < missing.lastIndex()) {
+                    if (base < missing.lastIndex() && isCovered(missing)) {
                         giveUp(damage);
                     } else {
                         begin();

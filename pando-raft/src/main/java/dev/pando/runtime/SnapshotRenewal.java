@@ -284,8 +284,9 @@ final class SnapshotRenewal {
                 position += piece.bytes().remaining();
                 onDisk(() -> opened(transfer).append(piece.bytes().duplicate()));
             } else {
-                isThereOne |=
-                        offer != null || (packet instanceof Packet.SnapshotOffer offered && isAhead(offered.point()));
+                isThereOne |= offer != null
+                        || (packet instanceof Packet.SnapshotOffer offered
+                                && (isInLog(offered.point()) || isAhead(offered.point())));
                 fail();
             }
         }
@@ -295,8 +296,13 @@ final class SnapshotRenewal {
             return point.index() > node.core().durableIndex() && node.core().leader() != null;
         }
 
-        /** The log has to go on from it. */
+        /** What it covers is dropped, and counts as applied: the rules have to know that it is committed. */
         private boolean isOfUse(SnapshotPoint point) {
+            return isInLog(point) && point.index() <= node.core().commitIndex();
+        }
+
+        /** The log goes on from it. */
+        private boolean isInLog(SnapshotPoint point) {
             RaftCore core = node.core();
             return point.index() >= core.baseIndex()
                     && point.index() <= core.durableIndex()

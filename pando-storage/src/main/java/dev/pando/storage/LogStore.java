@@ -57,7 +57,7 @@ public interface LogStore extends AutoCloseable {
      * Drops entries from the log's beginning that the current snapshot covers: as many as go easily, from the oldest on, none
      * after {@code upTo}. Called by the log writer. Whoever reads them meanwhile gets them, or nothing.
      *
-     * @param upTo the last index that may go; beyond the snapshot's nothing does
+     * @param upTo the last index that may go; beyond the snapshot's nothing does, and nothing at all while that is known to be damaged
      * @return the index before the first that is still stored
      * @throws StorageException if it failed; the store is unusable from then on
      */

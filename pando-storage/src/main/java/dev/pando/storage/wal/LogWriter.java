@@ -359,6 +359,9 @@ final class LogWriter {
      * @param upTo no entry after it is dropped
      */
     void compact(long upTo) throws IOException {
+        if (snapshots.isDamaged()) {
+            return; // an earlier one may take its place
+        }
         List<Segment> covered = chain.dropUpTo(Math.min(upTo, snapshots.point().index()));
         if (covered.isEmpty()) {
             return;
@@ -373,7 +376,7 @@ final class LogWriter {
         boolean isInLog = point.index() > chain.base().index()
                 && point.index() <= end.index()
                 && runs.termAt(point.index()) == point.term();
-        if (isInLog) {
+        if (isInLog && !snapshots.isDamaged()) {
             chain.giveUpTo(new LogEnd(point.index(), point.term(), point.timeMs()));
             begunAfterBase();
         }

@@ -611,12 +611,8 @@ final class DamageInUseTest {
         compact(machine, 10);
         cluster.othersThan(machine).forEach(other -> compact(other, COUNT));
         cluster.runFor(1_000);
-        machine.kill();
-        flip(machine, "line 20 ");
-        cluster.up(machine, Startup.Intent.RESUME);
-        cluster.runUntil(() -> count(machine, MemberEvent.Kind.DAMAGED) == 1, 5_000, "it waits for the entry");
-        flipInSnapshot(machine);
-        assertThatThrownBy(() -> events(machine)).isInstanceOf(StorageFailedException.class);
+        restartWithoutAnEntry(cluster, machine);
+        findSnapshotDamaged(machine);
 
         append(cluster, "later", 1);
         cluster.runFor(30_000);
@@ -624,5 +620,87 @@ final class DamageInUseTest {
         assertThat(SimulatedCluster.member(machine).status().appliedIndex())
                 .isEqualTo(SimulatedCluster.member(cluster.leader()).status().lastIndex());
         assertThat(events(machine)).containsExactly("events");
+    }
+
+    /** The entry that began its term is among those that it gives up. */
+    @Test
+    void aLeaderThatGoesOnFromASnapshotTakesAppends() {
+        SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
+        Machine former = cluster.leader();
+        Machine machine = cluster.othersThan(former).get(0);
+        compact(machine, 10);
+        cluster.othersThan(machine).forEach(other -> compact(other, COUNT));
+        cluster.runFor(1_000);
+        restartWithoutAnEntry(cluster, machine);
+        cluster.runFor(500);
+        cluster.await(SimulatedCluster.member(former)
+                .transferLeadershipAsync(SimulatedCluster.member(machine).self().id()));
+        cluster.runFor(300);
+        cluster.othersThan(machine).forEach(other -> compact(other, lastIndex(other)));
+        cluster.runFor(300);
+        findSnapshotDamaged(machine);
+        cluster.runFor(30_000);
+
+        cluster.await(SimulatedCluster.append(former, "it goes on"));
+
+        assertThat(cluster.leader()).isEqualTo(machine);
+    }
+
+    /** It has forgotten how far its log is committed, and there is no leader to tell it. */
+    @Test
+    void aSnapshotIsNotCopiedBeforeItIsKnownToBeCommitted() {
+        SimulatedCluster cluster = cluster(5, NEVER_SCRUBBED);
+        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        Machine giver = cluster.othersThan(cluster.leader()).get(1);
+        append(cluster, "later", 1);
+        compact(machine, 10);
+        compact(giver, lastIndex(giver));
+        cluster.runFor(100);
+        List<Machine> away = cluster.othersThan(machine, giver);
+        away.forEach(Machine::kill);
+        restartWithoutAnEntry(cluster, machine);
+        assertThat(SimulatedCluster.member(machine).status().commitIndex()).isLessThan(lastIndex(giver));
+        findSnapshotDamaged(machine);
+        cluster.runFor(30_000);
+
+        away.forEach(other -> cluster.up(other, Startup.Intent.RESUME));
+        cluster.runFor(30_000);
+
+        cluster.await(SimulatedCluster.append(machine, "it goes on"));
+        assertThat(events(machine)).containsExactly("events");
+    }
+
+    /** An earlier one may be on its way to take its place, from which the log has to go on. */
+    @Test
+    void nothingIsDroppedForASnapshotThatIsDamaged() {
+        SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
+        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        cluster.othersThan(machine).forEach(other -> compact(other, 10));
+        machine.stallLogFor(2_000_000_000L);
+        compact(machine, COUNT);
+        cluster.runFor(500);
+        machine.stallSnapshotsFor(3_000_000_000L);
+
+        findSnapshotDamaged(machine);
+        isMended(cluster, machine);
+
+        assertThat(SimulatedCluster.member(machine).status().vitals().storage().firstIndex())
+                .isEqualTo(1);
+    }
+
+    private static void restartWithoutAnEntry(SimulatedCluster cluster, Machine machine) {
+        machine.kill();
+        flip(machine, "line 20 ");
+        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.runUntil(() -> count(machine, MemberEvent.Kind.DAMAGED) == 1, 5_000, "it waits for the entry");
+    }
+
+    private static void findSnapshotDamaged(Machine machine) {
+        flipInSnapshot(machine);
+        assertThatThrownBy(() -> events(machine)).isInstanceOf(StorageFailedException.class);
+    }
+
+    private static long lastIndex(Machine machine) {
+        return SimulatedCluster.member(machine).status().lastIndex();
     }
 }
