@@ -101,8 +101,17 @@ final class SnapshotRenewal {
                             null,
                             "The snapshot is damaged, and another is to take its place: " + damage.file()
                                     + " at offset " + damage.offset() + ".");
-            proceed();
+            beginAfterWriter(damage);
         }
+    }
+
+    /** The log's writer may be dropping entries just now. After that the log's base, which a copy has to reach, stays where it is. */
+    private void beginAfterWriter(CorruptLogException damage) {
+        parts.writerLoop().execute(() -> node.loop().execute(() -> {
+            if (damage.equals(found)) {
+                proceed();
+            }
+        }));
     }
 
     /** Another member needs the snapshot, and this one can't give it. Whoever else leads can: from its log, or its own one. */
