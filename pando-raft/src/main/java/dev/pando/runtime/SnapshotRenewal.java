@@ -159,7 +159,8 @@ final class SnapshotRenewal {
             return;
         }
         MachineHost machines = node.machines();
-        if (machines != null && machines.takeSnapshot(0)) {
+        long covered = Objects.requireNonNull(store.current()).point().index();
+        if (machines != null && machines.takeSnapshot(covered)) {
             proceedLater();
             return;
         }

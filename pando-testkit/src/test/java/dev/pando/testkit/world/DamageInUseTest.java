@@ -688,6 +688,26 @@ final class DamageInUseTest {
                 .isEqualTo(1);
     }
 
+    /** It rots as soon as it has come. What the machines could take is of no use: they are not that far. */
+    @Test
+    void aSnapshotThatTheMachinesHaveNotReachedIsCopied() {
+        SimulatedCluster cluster = withMachines(3, NEVER_SCRUBBED);
+        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        long before = lastIndex(machine);
+        machine.kill();
+        cluster.runFor(2_000);
+        add200(cluster);
+        cluster.whenSnapshotIsInstalled(machine, () -> machine.stallSnapshotsFor(2_000_000_000L));
+        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.runUntil(() -> lastIndex(machine) > before, 10_000, "the snapshot has come");
+        cluster.runFor(500);
+
+        rot(machine, ".snapshot", "", (file, bytes) -> machine.disk().flip(file, 20, 1));
+
+        isMended(cluster, machine);
+        hasSum(cluster, machine, 400);
+    }
+
     private static void restartWithoutAnEntry(SimulatedCluster cluster, Machine machine) {
         machine.kill();
         flip(machine, "line 20 ");
