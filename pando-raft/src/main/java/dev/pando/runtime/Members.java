@@ -23,6 +23,9 @@ import java.util.function.Function;
 
 /** Brings up members on the machine that this process runs on, and waits until they are what they were started for. */
 public final class Members {
+    /** So long a repair that is given up may take to end: its disk may stand still. */
+    private static final long MENDING_END_MS = 10_000;
+
     private Members() {}
 
     /** As {@link RaftOptions#start}, {@link RaftOptions#join} and {@link RaftOptions#resume}. */
@@ -71,15 +74,23 @@ public final class Members {
                     Members::interrupted);
         } finally {
             mending.close();
+            endOf(mending, MENDING_END_MS).join(); // so that its port and data are free, interrupted or not
         }
     }
 
     private static boolean isOverWithin(long timeoutMs, Mending mending) {
-        CompletableFuture<Boolean> isOver = mending.whole()
+        return Waiting.await(
+                endOf(mending, timeoutMs),
+                Long.MAX_VALUE,
+                () -> new InvalidDataException("It goes on."),
+                Members::interrupted);
+    }
+
+    /** True when it has ended, well or not; false if it has not in time. */
+    private static CompletableFuture<Boolean> endOf(Mending mending, long timeoutMs) {
+        return mending.whole()
                 .handle((done, failure) -> true)
                 .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS);
-        return Waiting.await(
-                isOver, Long.MAX_VALUE, () -> new InvalidDataException("It goes on."), Members::interrupted);
     }
 
     private static StartException interrupted(InterruptedException e) {
