@@ -20,14 +20,16 @@ final class ExploringWorker {
     }
 
     /**
+     * @param which one bound, or {@link Catch#ANYWHERE}
      * @param most states, about
      * @param seconds after which it ends in any case
      */
-    static void run(long most, int seconds, WorkerReport report) {
+    static void run(String which, long most, int seconds, WorkerReport report) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         long states = 0;
         for (NamedBounds named : NamedBounds.values()) {
-            if (!named.isQuick()) {
+            boolean isAsked = which.equals(Catch.ANYWHERE) ? named.isQuick() : which.equals(named.name());
+            if (!isAsked) {
                 continue;
             }
             String where = named.name();

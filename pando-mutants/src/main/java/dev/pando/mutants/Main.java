@@ -94,7 +94,7 @@ final class Main implements Callable<Integer> {
 
     @Option(
             names = "--remember",
-            description = "Note who caught each, in pando-mutants/last-catches.txt: they are asked first from then on.")
+            description = "Note who caught each and where, in pando-mutants/last-catches.txt, to ask there first.")
     private boolean remember;
 
     @Option(names = "--json", description = "Write an object for each mutant, one a line, and one for all of them.")

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -96,7 +97,7 @@ final class MutantRunner implements AutoCloseable {
                 continue;
             }
             for (Question question : questions(mutant, turn)) {
-                Finding finding = forks.run(question.of(classes), own);
+                Finding finding = forks.run(question.task(List.of(classes), turn.place()), own);
                 findings.merge(catcher, finding, Finding::then);
                 trouble += trouble(catcher, question, finding);
                 if (isCaught(finding)) {
@@ -134,7 +135,8 @@ final class MutantRunner implements AutoCloseable {
         if (!isCaught(finding)) {
             return "";
         }
-        Finding asItIs = baseline.ask(question.again(finding));
+        Finding asItIs =
+                baseline.ask(question.task(List.of(), Catch.of(catcher, finding).place()));
         return asItIs.kind() == Finding.Kind.NOTHING
                 ? ""
                 : "%s says of the code as it is, too: %s, %s".formatted(catcher.label(), asItIs.where(), asItIs.said());
@@ -150,86 +152,57 @@ final class MutantRunner implements AutoCloseable {
 
     /** What a catcher is asked, of a mutant and, in the same words, of the code as it is. */
     private interface Question {
-        Forks.Task of(Path mutantClasses);
-
-        /** Only the place where something was found. */
-        Forks.Task again(Finding finding);
+        /** @param changed folders of classes that stand before the real ones */
+        Forks.Task task(List<Path> changed, String place);
     }
 
     private List<Question> questions(Mutant mutant, Turn turn) {
-        Budget budget = turn.budget();
         return switch (turn.catcher()) {
-            case EXPLORATION -> List.of(exploration(budget));
-            case SIMULATION -> List.of(simulation(budget));
-            case SCENARIOS -> List.of(tests(turn.catcher(), SourceModule.TESTKIT));
-            case RULE_TESTS ->
-                mutant.modules().stream()
-                        .map(module -> tests(turn.catcher(), module))
-                        .toList();
+            case EXPLORATION -> List.of(exploration(turn.budget()));
+            case SIMULATION -> List.of(simulation(turn.budget()));
+            case SCENARIOS -> tests(turn, List.of(SourceModule.TESTKIT));
+            case RULE_TESTS -> tests(turn, mutant.modules());
         };
     }
 
     private static Question exploration(Budget budget) {
-        return new Question() {
-            @Override
-            public Forks.Task of(Path mutantClasses) {
-                return task(List.of(mutantClasses));
-            }
-
-            @Override
-            public Forks.Task again(Finding finding) {
-                return task(List.of());
-            }
-
-            private Forks.Task task(List<Path> first) {
-                List<String> arguments = List.of(
-                        Catcher.EXPLORATION.name(), Long.toString(budget.states()), Integer.toString(budget.seconds()));
-                return new Forks.Task(first, arguments, SEED_SILENCE_SECONDS);
-            }
+        return (changed, bound) -> {
+            List<String> arguments = List.of(
+                    Catcher.EXPLORATION.name(),
+                    bound,
+                    Long.toString(budget.states()),
+                    Integer.toString(budget.seconds()));
+            return new Forks.Task(changed, arguments, SEED_SILENCE_SECONDS);
         };
     }
 
     private static Question simulation(Budget budget) {
-        return new Question() {
-            @Override
-            public Forks.Task of(Path mutantClasses) {
-                return task(List.of(mutantClasses), "1", Integer.toString(budget.seeds()));
-            }
-
-            @Override
-            public Forks.Task again(Finding finding) {
-                String seed = finding.where().substring(finding.where().lastIndexOf(' ') + 1);
-                return task(List.of(), seed, seed);
-            }
-
-            private Forks.Task task(List<Path> first, String firstSeed, String lastSeed) {
-                List<String> arguments =
-                        List.of(Catcher.SIMULATION.name(), firstSeed, lastSeed, Integer.toString(budget.seconds()));
-                return new Forks.Task(first, arguments, SEED_SILENCE_SECONDS);
-            }
+        return (changed, seed) -> {
+            boolean isAny = seed.equals(Catch.ANYWHERE);
+            List<String> arguments = List.of(
+                    Catcher.SIMULATION.name(),
+                    isAny ? "1" : seed,
+                    isAny ? Integer.toString(budget.seeds()) : seed,
+                    Integer.toString(budget.seconds()));
+            return new Forks.Task(changed, arguments, SEED_SILENCE_SECONDS);
         };
     }
 
+    /** A class that has caught the mutant before may be gone since. */
+    private List<Question> tests(Turn turn, Collection<SourceModule> modules) {
+        return modules.stream()
+                .filter(module -> turn.place().equals(Catch.ANYWHERE) || module.hasTest(root, turn.place()))
+                .map(module -> tests(turn.catcher(), module))
+                .toList();
+    }
+
     private Question tests(Catcher catcher, SourceModule module) {
-        return new Question() {
-            @Override
-            public Forks.Task of(Path mutantClasses) {
-                return task(List.of(mutantClasses), RuleTestWorker.ALL);
-            }
-
-            @Override
-            public Forks.Task again(Finding finding) {
-                return task(
-                        List.of(), finding.where().substring(0, finding.where().lastIndexOf('.')));
-            }
-
-            private Forks.Task task(List<Path> first, String which) {
-                List<Path> path = new ArrayList<>(first);
-                path.addAll(module.testClassPath(root));
-                List<String> arguments =
-                        List.of(catcher.name(), module.testClasses(root).toString(), which);
-                return new Forks.Task(path, arguments, TEST_SILENCE_SECONDS);
-            }
+        return (changed, testClass) -> {
+            List<Path> path = new ArrayList<>(changed);
+            path.addAll(module.testClassPath(root));
+            List<String> arguments =
+                    List.of(catcher.name(), module.testClasses(root).toString(), testClass);
+            return new Forks.Task(path, arguments, TEST_SILENCE_SECONDS);
         };
     }
 

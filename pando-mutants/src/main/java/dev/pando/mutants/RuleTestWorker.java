@@ -21,20 +21,17 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Asks a module's tests, class by class, and ends the process at the first that fails. */
 final class RuleTestWorker {
-    /** All of a module's tests. */
-    static final String ALL = "*";
-
     private RuleTestWorker() {}
 
     /**
      * @param testClasses of a module
      * @param prefix of the names of those classes that are asked
-     * @param which one class of them, or {@link #ALL}
+     * @param which one class of them, or {@link Catch#ANYWHERE}
      */
     static void run(Path testClasses, String prefix, String which, WorkerReport report) {
         Launcher launcher = LauncherFactory.create();
         FirstFailure listener = new FirstFailure(report);
-        for (String name : which.equals(ALL) ? names(testClasses, prefix) : List.of(which)) {
+        for (String name : which.equals(Catch.ANYWHERE) ? names(testClasses, prefix) : List.of(which)) {
             launcher.execute(
                     LauncherDiscoveryRequestBuilder.request()
                             .selectors(selectClass(name))

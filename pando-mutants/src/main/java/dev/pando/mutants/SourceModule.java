@@ -1,5 +1,6 @@
 package dev.pando.mutants;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -40,6 +41,10 @@ enum SourceModule {
 
     Path testClasses(Path root) {
         return testClasses(root, folder);
+    }
+
+    boolean hasTest(Path root, String className) {
+        return Files.exists(testClasses(root).resolve(className.replace('.', '/') + ".class"));
     }
 
     /** What its tests need beside the class path: their own classes, and those of tests that they build on. */

@@ -23,7 +23,8 @@ final class Worker {
 
     private static void run(List<String> args, WorkerReport report) {
         switch (Catcher.valueOf(args.get(0))) {
-            case EXPLORATION -> ExploringWorker.run(Long.parseLong(args.get(1)), Integer.parseInt(args.get(2)), report);
+            case EXPLORATION ->
+                ExploringWorker.run(args.get(1), Long.parseLong(args.get(2)), Integer.parseInt(args.get(3)), report);
             case SIMULATION ->
                 SimulatingWorker.run(
                         Long.parseLong(args.get(1)),

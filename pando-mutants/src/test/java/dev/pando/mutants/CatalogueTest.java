@@ -40,10 +40,10 @@ class CatalogueTest {
     void whoeverCaughtAMutantLastMayBeAsked() throws IOException {
         Map<String, Mutant> byName = Catalogue.ALL.stream().collect(Collectors.toMap(Mutant::name, mutant -> mutant));
 
-        assertThat(LastCatches.read(Project.ROOT).byName()).allSatisfy((name, catcher) -> assertThat(byName.get(name))
+        assertThat(LastCatches.read(Project.ROOT).byName()).allSatisfy((name, last) -> assertThat(byName.get(name))
                 .as(name)
                 .isNotNull()
-                .satisfies(mutant -> assertThat(mutant.catchers()).contains(catcher)));
+                .satisfies(mutant -> assertThat(mutant.catchers()).contains(last.catcher())));
     }
 
     private static String trouble(Mutant mutant, Path folder) {

@@ -16,6 +16,7 @@ final class LastCatchesTest {
     private static final Mutant FIRST = Catalogue.ALL.get(0);
     private static final Mutant SECOND = Catalogue.ALL.get(1);
     private static final Mutant THIRD = Catalogue.ALL.get(2);
+    private static final Catch SCENARIO = new Catch(Catcher.SCENARIOS, "some.OneTest");
 
     @TempDir
     private Path root;
@@ -27,16 +28,15 @@ final class LastCatchesTest {
 
     @Test
     void whoCaughtAMutantIsKnown() {
-        LastCatches catches = new LastCatches(Map.of(FIRST.name(), Catcher.SCENARIOS));
+        LastCatches catches = new LastCatches(Map.of(FIRST.name(), SCENARIO));
 
-        assertThat(catches.of(FIRST)).isEqualTo(Catcher.SCENARIOS);
+        assertThat(catches.of(FIRST)).isEqualTo(SCENARIO);
         assertThat(catches.of(SECOND)).isNull();
     }
 
     @Test
     void whatWasFoundIsReadAgain() throws IOException {
-        LastCatches before =
-                new LastCatches(Map.of(FIRST.name(), Catcher.SCENARIOS, SECOND.name(), Catcher.RULE_TESTS));
+        LastCatches before = new LastCatches(Map.of(FIRST.name(), SCENARIO, SECOND.name(), SCENARIO));
         List<Outcome> outcomes = List.of(
                 new Outcome(SECOND, Outcome.State.SURVIVED, Map.of(), ""),
                 new Outcome(
@@ -50,9 +50,11 @@ final class LastCatchesTest {
         before.with(outcomes).write(root);
 
         assertThat(Files.readAllLines(root.resolve(LastCatches.FILE)))
-                .containsExactlyInAnyOrder(FIRST.name() + ": scenarios", THIRD.name() + ": simulation");
+                .containsExactlyInAnyOrder(
+                        FIRST.name() + ": scenarios: some.OneTest", THIRD.name() + ": simulation: 17");
         assertThat(LastCatches.read(root))
-                .isEqualTo(new LastCatches(Map.of(FIRST.name(), Catcher.SCENARIOS, THIRD.name(), Catcher.SIMULATION)));
+                .isEqualTo(new LastCatches(
+                        Map.of(FIRST.name(), SCENARIO, THIRD.name(), new Catch(Catcher.SIMULATION, "17"))));
     }
 
     @Test
@@ -66,10 +68,11 @@ final class LastCatchesTest {
 
         assertThatThrownBy(() -> LastCatches.read(root))
                 .isInstanceOf(IOException.class)
-                .hasMessageEndingWith("has a line that names no mutant and catcher: " + FIRST.name() + ": chance");
+                .hasMessageEndingWith(
+                        "has a line that names no mutant, catcher and place: " + FIRST.name() + ": chance");
     }
 
     private static Finding finding(Finding.Kind kind) {
-        return new Finding(kind, "somewhere", "1 seed", "", 1);
+        return new Finding(kind, "seed 17", "17 seeds", "", 1);
     }
 }

@@ -21,8 +21,8 @@ final class TurnTest {
     }
 
     @Test
-    void whoNoticedTheLastTimeIsAskedFirstAndOnce() {
-        assertThat(Turn.inOrder(Catcher.RULE_TESTS, ALL))
+    void whoNoticedTheLastTimeIsAskedFirstThereAndThenAnywhere() {
+        assertThat(Turn.inOrder(new Catch(Catcher.RULE_TESTS, Catch.ANYWHERE), ALL))
                 .containsExactly(
                         new Turn(Catcher.RULE_TESTS, ALL),
                         new Turn(Catcher.EXPLORATION, SHARE),
@@ -30,8 +30,9 @@ final class TurnTest {
                         new Turn(Catcher.SCENARIOS, ALL),
                         new Turn(Catcher.EXPLORATION, ALL),
                         new Turn(Catcher.SIMULATION, ALL));
-        assertThat(Turn.inOrder(Catcher.SIMULATION, ALL))
+        assertThat(Turn.inOrder(new Catch(Catcher.SIMULATION, "17"), ALL))
                 .containsExactly(
+                        new Turn(Catcher.SIMULATION, "17", ALL),
                         new Turn(Catcher.SIMULATION, ALL),
                         new Turn(Catcher.EXPLORATION, SHARE),
                         new Turn(Catcher.SCENARIOS, ALL),
