@@ -37,6 +37,18 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "10", description = "That are measured. Default: 10.")
     private double seconds;
 
+    @Option(
+            names = "--log-entries",
+            split = ",",
+            description = "All is measured once for each of these lengths of the log, which is filled up to it before.")
+    private List<Long> lengths = List.of(0L);
+
+    @Option(
+            names = "--fill-rate",
+            defaultValue = "100000",
+            description = "Entries a second meanwhile: no more than the disk bears for long. Default: 100000.")
+    private int fillRate;
+
     @Override
     public Integer call() throws Exception {
         if (inFlight.isEmpty() && rates.isEmpty()) {
@@ -45,15 +57,24 @@ final class RunCommand implements Callable<Integer> {
         try (Group group = options.start(Scratch.create())) {
             LoadGenerator load = group.load();
             load.warmUp(warmUp);
-            for (int each : inFlight) {
-                emit("run", load.closed(each, seconds), group, load);
-            }
-            for (int each : rates) {
-                load.open(each, warmUp / OPEN_WARM_UP_SHARE);
-                emit("open", load.open(each, seconds), group, load);
+            for (long length : lengths) {
+                if (load.acked() < length) {
+                    load.open(fillRate, (double) (length - load.acked()) / fillRate);
+                }
+                measure(group, load);
             }
         }
         return 0;
+    }
+
+    private void measure(Group group, LoadGenerator load) throws Exception {
+        for (int each : inFlight) {
+            emit("run", load.closed(each, seconds), group, load);
+        }
+        for (int each : rates) {
+            load.open(each, warmUp / OPEN_WARM_UP_SHARE);
+            emit("open", load.open(each, seconds), group, load);
+        }
     }
 
     private void emit(String mode, ObjectNode figures, Group group, LoadGenerator load) throws Exception {
