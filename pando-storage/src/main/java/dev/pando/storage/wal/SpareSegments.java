@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +46,7 @@ final class SpareSegments implements AutoCloseable {
     private final Path directory;
     private final LogOptions options;
 
-    /** Sets this store's files apart from those that an earlier one may still be about to clean up. */
+    /** Sets this store's files apart from those that an earlier one has left. */
     private final String prefix;
 
     private final Deque<Spare> ready = new ArrayDeque<>(); // guarded by this
@@ -130,6 +131,9 @@ final class SpareSegments implements AutoCloseable {
         @Nullable Spare spare = null;
         @Nullable IOException failed = null;
         synchronized (this) {
+            if (closed) {
+                return;
+            }
             filling = true;
         }
         try {
@@ -174,7 +178,8 @@ final class SpareSegments implements AutoCloseable {
         long bytes = Math.max(minBytes, options.segmentBytes());
         @Nullable Spare prepared = null;
         synchronized (this) {
-            awaitWhatIsBegun();
+            // To make another one beside it would take longer than the rest of it does.
+            awaitWhile(() -> filling && ready.isEmpty());
             if (!ready.isEmpty() && ready.getFirst().bytes() >= bytes) {
                 prepared = ready.removeFirst();
             }
@@ -286,10 +291,9 @@ final class SpareSegments implements AutoCloseable {
         }
     }
 
-    /** To make another one beside it would take longer than the rest of it does. */
-    private void awaitWhatIsBegun() {
+    private void awaitWhile(BooleanSupplier isSo) {
         boolean interrupted = false;
-        while (filling && ready.isEmpty()) {
+        while (isSo.getAsBoolean()) {
             try {
                 wait();
             } catch (InterruptedException e) {
@@ -372,9 +376,10 @@ final class SpareSegments implements AutoCloseable {
         }
     }
 
-    /** Lets nothing more be made. Spares are left to the next start, which deletes them. */
+    /** Waits until what was begun is given up: nothing is done in the folder afterwards. Spares are left to the next start, which deletes them. */
     @Override
     public synchronized void close() {
         closed = true;
+        awaitWhile(() -> filling);
     }
 }

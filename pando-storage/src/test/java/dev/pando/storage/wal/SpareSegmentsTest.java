@@ -11,15 +11,21 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.testing.ForwardingDisk;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -215,5 +221,65 @@ class SpareSegmentsTest {
             assertThat(LogModel.readAll(store)).isEqualTo(written);
             store.close();
         }
+    }
+
+    private LogStore open(Disk on, Executor background) throws IOException {
+        LogOptions options = Damage.options().withSegmentBytes(SEGMENT_BYTES).withBackground(background);
+        LogStore store = SegmentedLog.open(on, DIRECTORY, LogModel.GROUP, options, false);
+        store.write(List.of(term(1, null)));
+        return store;
+    }
+
+    /** Its folder may be copied, deleted or somebody else's by then. */
+    @Test
+    void nothing_is_begun_for_a_log_that_is_closed() throws IOException {
+        List<Runnable> waiting = new ArrayList<>();
+        List<Path> created = new ArrayList<>();
+        try (LogStore store = open(tellingOfNewFiles(created::add), waiting::add)) {
+            write(store, 1, SEGMENT_BYTES / 2);
+        }
+        created.clear();
+
+        waiting.get(0).run();
+
+        assertThat(created).isEmpty();
+    }
+
+    @Test
+    void closing_waits_until_what_was_begun_is_cleared_away() throws IOException {
+        Thread closer = Thread.currentThread();
+        CompletableFuture<Path> begun = new CompletableFuture<>();
+        AtomicBoolean isClosing = new AtomicBoolean();
+        Disk slow = tellingOfNewFiles(file -> {
+            if (Thread.currentThread() != closer) {
+                begun.complete(file);
+                while (!isClosing.get() || closer.getState() != Thread.State.WAITING) {
+                    Thread.onSpinWait();
+                }
+            }
+        });
+        List<CompletableFuture<Void>> preparing = new ArrayList<>();
+        LogStore store =
+                open(slow, task -> preparing.add(CompletableFuture.runAsync(task, it -> new Thread(it).start())));
+        write(store, 1, SEGMENT_BYTES / 2);
+        Path spare = begun.join();
+
+        isClosing.set(true);
+        store.close();
+
+        boolean isLeft = disk.exists(spare);
+        preparing.forEach(CompletableFuture::join);
+        assertThat(isLeft).isFalse();
+    }
+
+    private Disk tellingOfNewFiles(Consumer<Path> created) {
+        return new ForwardingDisk(disk) {
+            @Override
+            public File create(Path path) throws IOException {
+                File file = super.create(path);
+                created.accept(path);
+                return file;
+            }
+        };
     }
 }
