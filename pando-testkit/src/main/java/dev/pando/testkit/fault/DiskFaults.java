@@ -140,11 +140,24 @@ final class DiskFaults {
         }
         try {
             damage(strike, victim, place);
+            if (place.file().toString().endsWith(".log") && strike.dice().nextInt(3) == 0) {
+                rotSnapshotToo(strike, victim);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         comesBack(strike.lastsNanos(), victim);
         return true;
+    }
+
+    /** Each of log and snapshot is what the other would be mended with. */
+    private void rotSnapshotToo(Strike strike, Machine victim) throws IOException {
+        Place snapshot = snapshot(victim);
+        if (snapshot != null) {
+            cluster.disks().noteDamage(victim, snapshot.file());
+            happenings.happened(victim, FaultKind.BIT_ROT + " in " + snapshot.file());
+            rot(strike.dice(), victim, snapshot, 0);
+        }
     }
 
     /** Both copies of one of its two states, or of both: of less the member notices nothing. While it is off, or it might write them anew. */
