@@ -77,7 +77,7 @@ final class Applier {
         long from = applied + 1;
         reader.execute(() -> {
             try {
-                List<LogEntry> entries = store.read(from, to, READ_BYTES);
+                List<LogEntry> entries = store.readOnce(from, to, READ_BYTES);
                 node.execute(() -> read(entries));
             } catch (IOException e) {
                 onFailure.accept(e, () -> read(List.of()));
@@ -113,6 +113,7 @@ final class Applier {
         }
         List<LogEntry> fresh = entries.subList(skip, entries.size());
         applied = fresh.get(fresh.size() - 1).index();
+        readOn(); // the disk need not wait until these are applied
         apply.accept(fresh);
     }
 }

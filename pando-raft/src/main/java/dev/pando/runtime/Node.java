@@ -426,7 +426,7 @@ final class Node {
         parts.readerLoop().execute(() -> {
             List<LogEntry> entries;
             try {
-                entries = parts.store().readOnce(load.fromIndex(), load.maxBytes());
+                entries = parts.store().readOnce(load.fromIndex(), Long.MAX_VALUE, load.maxBytes());
             } catch (IOException e) {
                 upkeep.found(e, () -> load(load));
                 return;

@@ -34,7 +34,9 @@ public final class FileDisk implements Disk {
     /** Locks of this process: the operating system doesn't refuse a process its own second lock. */
     private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
-    /** A view of all files that this process can reach; it keeps nothing. */
+    private final FileDiskBlocks blocks = new FileDiskBlocks();
+
+    /** A view of all files that this process can reach; it keeps nothing open. */
     public FileDisk() {}
 
     @Override
@@ -89,13 +91,13 @@ public final class FileDisk implements Disk {
 
     @Override
     public File openBlocks(Path path) throws IOException {
-        FileChannel channel = FileDiskBlocks.open(path, StandardOpenOption.WRITE);
+        FileChannel channel = blocks.open(path, StandardOpenOption.WRITE);
         return channel == null ? open(path) : new FileDiskFile(path, channel);
     }
 
     @Override
     public File openToCheck(Path path) throws IOException {
-        FileChannel channel = FileDiskBlocks.open(path, StandardOpenOption.READ);
+        FileChannel channel = blocks.open(path, StandardOpenOption.READ);
         return channel == null ? open(path) : new FileDiskUncached(channel);
     }
 

@@ -19,21 +19,30 @@ final class FileDiskBlocks {
 
     private static final boolean IS_WANTED = !"false".equals(System.getProperty(SWITCH));
 
-    private FileDiskBlocks() {}
+    /** The last folder whose disk's blocks were found to fit: to find that out, all that is mounted is gone through. */
+    private volatile @Nullable Path fitting;
 
     /** Null where it can't be done: then a file is opened as any other. */
-    static @Nullable FileChannel open(Path path, StandardOpenOption use) throws IOException {
+    @Nullable FileChannel open(Path path, StandardOpenOption use) throws IOException {
         if (!IS_WANTED) {
             return null;
         }
         try {
-            return Disk.BLOCK_BYTES % Files.getFileStore(path).getBlockSize() == 0
-                    ? FileChannel.open(path, use, ExtendedOpenOption.DIRECT)
-                    : null;
+            return doBlocksFit(path) ? FileChannel.open(path, use, ExtendedOpenOption.DIRECT) : null;
         } catch (NoSuchFileException e) {
             throw e;
         } catch (IOException | UnsupportedOperationException e) {
             return null; // whatever is wrong with the file besides shows when it is opened as any other
         }
+    }
+
+    private boolean doBlocksFit(Path file) throws IOException {
+        Path folder = file.getParent();
+        if (folder != null && folder.equals(fitting)) {
+            return true;
+        }
+        boolean doFit = Disk.BLOCK_BYTES % Files.getFileStore(file).getBlockSize() == 0;
+        fitting = doFit ? folder : null;
+        return doFit;
     }
 }

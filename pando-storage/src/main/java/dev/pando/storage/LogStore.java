@@ -97,11 +97,11 @@ public interface LogStore extends AutoCloseable {
     List<LogEntry> read(long from, long to, int maxBytes) throws IOException;
 
     /**
-     * As {@link #read} up to the end of the log, for whoever goes through much of it and does not come back, such as a follower that is far behind: it
-     * may be read past the system's cache, and fewer entries may come than would fit.
+     * As {@link #read}, for whoever goes through much of the log and does not come back, such as a follower that is far behind, or a member that
+     * starts: it may be read past the system's cache, and fewer entries may come than would fit.
      */
-    default List<LogEntry> readOnce(long from, int maxBytes) throws IOException {
-        return read(from, Long.MAX_VALUE, maxBytes);
+    default List<LogEntry> readOnce(long from, long to, int maxBytes) throws IOException {
+        return read(from, to, maxBytes);
     }
 
     /** The last index that is durable: of an entry, or of the snapshot that the log begins with; 0 for an empty log. */

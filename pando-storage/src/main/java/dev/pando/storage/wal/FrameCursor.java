@@ -112,11 +112,15 @@ final class FrameCursor {
         return window.limit() - (position - windowStart) >= length;
     }
 
+    /** What the window has from the position on is not read again. */
     private void refill(int length) throws IOException {
-        int capacity = Math.max(window.capacity(), length);
-        ByteBuffer target = capacity == window.capacity() ? window : ByteBuffer.allocate(capacity);
-        target.clear().limit((int) Math.min(capacity, limit - position));
-        file.read(target, position);
+        boolean hasSome = position >= windowStart && position < windowStart + window.limit();
+        window.position(hasSome ? (int) (position - windowStart) : window.limit());
+        ByteBuffer target = length <= window.capacity()
+                ? window.compact()
+                : ByteBuffer.allocate(length).put(window);
+        target.limit((int) Math.min(target.capacity(), limit - position));
+        file.read(target, position + target.position());
         target.flip();
         window = target;
         windowStart = position;

@@ -55,24 +55,25 @@ final class LogReader {
     }
 
     /** As {@link dev.pando.storage.LogStore#readOnce} says. */
-    List<LogEntry> readOnce(long from, int maxBytes) throws IOException {
+    List<LogEntry> readOnce(long from, long to, int maxBytes) throws IOException {
         List<LogEntry> found = chain.locate(from) instanceof SegmentChain.InSealed sealed
-                ? readUncached(sealed.segment(), from, maxBytes)
+                ? readUncached(sealed.segment(), from, to, maxBytes)
                 : List.of();
-        return found.isEmpty() ? read(from, Long.MAX_VALUE, maxBytes) : found;
+        return found.isEmpty() ? read(from, to, maxBytes) : found;
     }
 
     /** Empty where anything is out of the ordinary: {@link #read} sees to that. */
-    private List<LogEntry> readUncached(Segment segment, long from, int maxBytes) {
+    private List<LogEntry> readUncached(Segment segment, long from, long to, int maxBytes) {
         try {
-            List<SegmentIndex.Span> spans = spansWithin(segment, from, maxBytes);
-            return spans.isEmpty() ? List.of() : readSpans(segment, from, spans);
+            List<SegmentIndex.Span> spans = spansWithin(segment, from, to, maxBytes);
+            return spans.isEmpty() ? List.of() : readSpans(segment, from, to, spans);
         } catch (IOException e) {
             return List.of();
         }
     }
 
-    private List<LogEntry> readSpans(Segment segment, long from, List<SegmentIndex.Span> spans) throws IOException {
+    private List<LogEntry> readSpans(Segment segment, long from, long to, List<SegmentIndex.Span> spans)
+            throws IOException {
         SegmentIndex.Span last = spans.get(spans.size() - 1);
         List<LogEntry> found = new ArrayList<>((int) (last.limitIndex() - from));
         try (SegmentFile file = SegmentFile.toCheck(disk, segment.path())) {
@@ -80,23 +81,23 @@ final class LogReader {
                     file, segment.key(), spans.get(0).offset(), last.endOffset(), UNCACHED_WINDOW_BYTES);
             for (SegmentIndex.Span span : spans) {
                 cursor.moveTo(span.offset());
-                found.addAll(readFrames(cursor, segment.path(), span, from + found.size(), Long.MAX_VALUE));
+                found.addAll(readFrames(cursor, segment.path(), span, from + found.size(), to));
                 if (from + found.size() < span.limitIndex()) {
-                    break; // at damage
+                    break; // at damage, or at the last that is wanted
                 }
             }
         }
         return Entries.of(found);
     }
 
-    /** From the one with an entry on, as many as so many bytes of the file hold; none of a segment that is known to be damaged. */
-    private List<SegmentIndex.Span> spansWithin(Segment segment, long from, int maxBytes) throws IOException {
+    /** Those with these entries, as many as so many bytes of the file hold; none of a segment that is known to be damaged. */
+    private List<SegmentIndex.Span> spansWithin(Segment segment, long from, long to, int maxBytes) throws IOException {
         SealedSegments.Open open = sealedSegments.acquire(segment);
         open.file().release();
         List<SegmentIndex.Span> spans = new ArrayList<>();
         long next = from;
         long bytes = 0;
-        while (open.isWhole() && next < segment.limitIndex()) {
+        while (open.isWhole() && next <= to && next < segment.limitIndex()) {
             SegmentIndex.Span span = open.index().span(next, segment.limitIndex());
             bytes += span.endOffset() - span.offset();
             if (bytes > maxBytes || span.limitIndex() <= next) {

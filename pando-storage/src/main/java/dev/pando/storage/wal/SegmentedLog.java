@@ -172,9 +172,9 @@ public final class SegmentedLog implements LogStore {
     }
 
     @Override
-    public List<LogEntry> readOnce(long from, int maxBytes) throws IOException {
+    public List<LogEntry> readOnce(long from, long to, int maxBytes) throws IOException {
         checkUsable();
-        return writer.reader().readOnce(from, maxBytes);
+        return writer.reader().readOnce(from, to, maxBytes);
     }
 
     @Override

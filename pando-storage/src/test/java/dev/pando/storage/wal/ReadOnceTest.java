@@ -44,7 +44,7 @@ class ReadOnceTest {
         List<LogEntry> all = new ArrayList<>();
         try {
             while (from + all.size() <= store.lastIndex()) {
-                List<LogEntry> some = store.readOnce(from + all.size(), maxBytes);
+                List<LogEntry> some = store.readOnce(from + all.size(), Long.MAX_VALUE, maxBytes);
                 assertThat(Entries.bytesOf(some))
                         .isLessThanOrEqualTo(Math.max(maxBytes, some.get(0).length()));
                 all.addAll(some);
@@ -66,7 +66,8 @@ class ReadOnceTest {
                     assertThat(readOn(store, from, maxBytes)).isEqualTo(log.subList(from - 1, log.size()));
                 }
             }
-            assertThat(store.readOnce(log.size() + 1L, SEGMENT_BYTES)).isEmpty();
+            assertThat(store.readOnce(log.size() + 1L, Long.MAX_VALUE, SEGMENT_BYTES))
+                    .isEmpty();
         }
     }
 
@@ -101,10 +102,21 @@ class ReadOnceTest {
         try (LogStore store = Damage.open(disk)) {
             long before = disk.uncachedBytes();
 
-            long given = Entries.bytesOf(store.readOnce(1, 150_000));
+            long given = Entries.bytesOf(store.readOnce(1, Long.MAX_VALUE, 150_000));
 
             assertThat(given).isPositive();
             assertThat(disk.uncachedBytes() - before).isBetween(given, 150_000L);
+        }
+    }
+
+    @Test
+    void nothing_comes_after_the_last_that_is_wanted() throws IOException {
+        try (LogStore store = written(new MemoryDisk(), Damage.DIRECTORY)) {
+            List<LogEntry> log = LogModel.readAll(store);
+
+            for (int to = 4; to <= 200; to++) {
+                assertThat(store.readOnce(5, to, SEGMENT_BYTES)).isEqualTo(log.subList(4, to));
+            }
         }
     }
 }
