@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +106,28 @@ final class MachinesTest {
                 .resume(":0")) {
             assertThat(member.machine(WordCount.TYPE).read("tree")).isEqualTo(2);
             assertThat(member.status().machines().orElseThrow().haltedIndex()).isZero();
+        }
+    }
+
+    /** Commands that are submitted at once stand in the log as runs, and the machines stop in the middle of one. */
+    @Test
+    void whatCameTogetherWithACommandThatHaltsIsCarriedOutUpToIt() {
+        try (Member member = options("a").compaction(CompactionPolicy.never()).start(":0")) {
+            Machine<String, Long> machine = member.machine(WordCount.TYPE);
+            List<CompletableFuture<String>> outcomes = IntStream.range(0, 200)
+                    .mapToObj(i -> machine.submitAsync(i == 100 ? "?" : "tree")
+                            .handle((count, e) ->
+                                    e == null ? count.toString() : e.getClass().getSimpleName()))
+                    .toList();
+
+            assertThat(outcomes.stream().map(CompletableFuture::join))
+                    .isEqualTo(IntStream.range(0, 200)
+                            .mapToObj(i -> i < 100 ? String.valueOf(i + 1) : "MachineHaltedException")
+                            .toList());
+            assertThat(machine.read("tree", Consistency.LOCAL)).isEqualTo(100);
+
+            member.skip(member.status().machines().orElseThrow().haltedIndex());
+            assertThat(machine.read("tree")).isEqualTo(199);
         }
     }
 

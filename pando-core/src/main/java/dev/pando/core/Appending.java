@@ -63,10 +63,7 @@ final class Appending {
                     "The term became " + state.term() + " under the leader of " + leader.term + ".");
         }
         RaftLog log = state.log;
-        for (LogEntry entry :
-                LogEntry.encodeAll(state.group, log.lastIndex() + 1, leader.term, timeMs(leader), proposal)) {
-            log.append(entry);
-        }
+        log.append(LogEntry.encodeAll(state.group, log.lastIndex() + 1, leader.term, timeMs(leader), proposal));
         return log.lastIndex();
     }
 

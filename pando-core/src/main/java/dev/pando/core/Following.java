@@ -1,5 +1,7 @@
 package dev.pando.core;
 
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
@@ -73,9 +75,9 @@ final class Following {
 
     /** How many of the entries are here already. */
     private int known(AppendRequest request) {
+        check(request);
         int known = 0;
-        while (known < request.entries().size()) {
-            LogEntry entry = checked(request, known);
+        for (LogEntry entry : request.entries()) {
             if (!state.log.matches(entry.index(), entry.term())) {
                 break;
             }
@@ -107,19 +109,20 @@ final class Following {
         if (from <= log.lastIndex()) {
             log.truncate(from, request.term());
         }
-        for (int i = known; i < entries.size(); i++) {
-            log.append(checked(request, i));
-        }
+        log.append(entries.subList(known, entries.size()));
         return true;
     }
 
-    private static LogEntry checked(AppendRequest request, int position) {
-        LogEntry entry = request.entries().get(position);
-        if (entry.index() != request.previousIndex() + 1 + position || entry.term() > request.term()) {
-            throw new InvariantViolation("%s stands at position %d of a request of term %d after index %d."
-                    .formatted(entry, position, request.term(), request.previousIndex()));
+    private static void check(AppendRequest request) {
+        int position = 0;
+        for (EntryRun run : Entries.runsOf(request.entries())) {
+            LogEntry entry = run.first();
+            if (entry.index() != request.previousIndex() + 1 + position || entry.term() > request.term()) {
+                throw new InvariantViolation("%s stands at position %d of a request of term %d after index %d."
+                        .formatted(entry, position, request.term(), request.previousIndex()));
+            }
+            position += run.size();
         }
-        return entry;
     }
 
     /** §5.1: the leader has dropped what this member needs next. */

@@ -1,7 +1,9 @@
 package dev.pando.core;
 
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
@@ -205,12 +207,15 @@ final class RaftLog extends ByValue {
         return otherLastTerm > lastTerm() || (otherLastTerm == lastTerm() && otherLastIndex >= lastIndex());
     }
 
-    void append(LogEntry entry) {
-        cache.append(entry);
-        terms.append(entry.term());
-        lastTimeMs = entry.timeMs();
-        if (entry.kind() == EntryKind.CONFIG) {
-            configurations.append(new ConfigurationAt(entry.index(), decodeConfiguration(entry)));
+    void append(List<LogEntry> entries) {
+        for (EntryRun run : Entries.runsOf(entries)) {
+            LogEntry entry = run.first();
+            cache.append(run);
+            terms.append(entry.term(), run.size());
+            lastTimeMs = entry.timeMs();
+            if (entry.kind() == EntryKind.CONFIG) {
+                configurations.append(new ConfigurationAt(entry.index(), decodeConfiguration(entry)));
+            }
         }
     }
 

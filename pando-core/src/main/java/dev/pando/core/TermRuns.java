@@ -32,7 +32,7 @@ final class TermRuns extends ByValue {
         terms = new long[firsts.length];
         for (TermRun run : runs) {
             this.lastIndex = run.firstIndex() - 1;
-            append(run.term());
+            append(run.term(), 1);
         }
         boolean fits =
                 runs.isEmpty() ? lastIndex == baseIndex : firsts[0] == baseIndex + 1 && lastIndex >= this.lastIndex;
@@ -102,8 +102,8 @@ final class TermRuns extends ByValue {
         return Math.max(0, Math.min(index, end));
     }
 
-    void append(long term) {
-        lastIndex++;
+    void append(long term, int entries) {
+        lastIndex += entries;
         if (count > 0 && terms[count - 1] == term) {
             return;
         }
@@ -114,7 +114,7 @@ final class TermRuns extends ByValue {
             firsts = Arrays.copyOf(firsts, 2 * count);
             terms = Arrays.copyOf(terms, 2 * count);
         }
-        firsts[count] = lastIndex;
+        firsts[count] = lastIndex - entries + 1;
         terms[count] = term;
         count++;
     }

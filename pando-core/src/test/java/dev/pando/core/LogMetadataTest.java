@@ -4,10 +4,15 @@ import static dev.pando.core.Fixture.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Proposal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** {@link TermRuns} and {@link EntryCache} against plain lists. */
@@ -39,8 +44,9 @@ class LogMetadataTest {
                 } else {
                     long last = terms.isEmpty() ? 1 : terms.get(terms.size() - 1);
                     long term = last + (random.nextInt(3) == 0 ? random.nextInt(3) : 0);
-                    runs.append(term);
-                    terms.add(term);
+                    int count = 1 + random.nextInt(3);
+                    runs.append(term, count);
+                    terms.addAll(Collections.nCopies(count, term));
                 }
                 compare(runs, base, terms);
                 assertThat(runs.copy()).isEqualTo(runs).hasSameHashCodeAs(runs);
@@ -102,7 +108,7 @@ class LogMetadataTest {
         runs.compact(6);
         assertThat(runs).isEqualTo(new TermRuns(6, 5, List.of(), 6));
         assertThat(runs.lastTerm()).isEqualTo(5);
-        assertThatThrownBy(() -> runs.append(4)).isInstanceOf(InvariantViolation.class);
+        assertThatThrownBy(() -> runs.append(4, 1)).isInstanceOf(InvariantViolation.class);
         assertThatThrownBy(() -> new TermRuns(3, 2, List.of(new TermRun(5, 2)), 6))
                 .isInstanceOf(InvariantViolation.class);
         assertThatThrownBy(() -> new TermRuns(3, 4, List.of(new TermRun(4, 3)), 6))
@@ -113,7 +119,7 @@ class LogMetadataTest {
     @Test
     void termsThatFallAreRefused() {
         TermRuns runs = new TermRuns(0, 0, List.of(new TermRun(1, 3)), 1);
-        assertThatThrownBy(() -> runs.append(2)).isInstanceOf(InvariantViolation.class);
+        assertThatThrownBy(() -> runs.append(2, 1)).isInstanceOf(InvariantViolation.class);
     }
 
     @Test
@@ -153,9 +159,12 @@ class LogMetadataTest {
                         first++;
                     }
                 } else {
-                    LogEntry entry = data(next, 1, 0, "x".repeat(random.nextInt(40)));
-                    cache.append(entry);
-                    entries.add(entry);
+                    byte[][] payloads = Stream.generate(() -> new byte[random.nextInt(40)])
+                            .limit(1 + random.nextInt(1 + seed % 6))
+                            .toArray(byte[][]::new);
+                    List<LogEntry> run = LogEntry.encodeAll(0, next, 1, 0, Proposal.data(payloads));
+                    cache.append(Entries.runsOf(run)[0]);
+                    entries.addAll(run);
                 }
                 compare(cache, first, entries, random);
             }
@@ -178,6 +187,7 @@ class LogMetadataTest {
                 to++;
             }
             assertThat(cache.lastWithin(first + from, maxBytes)).isEqualTo(first + to);
+            assertThat(cache.slice(first + from, first + to)).isEqualTo(entries.subList(from, to + 1));
             assertThat(cache.bytesAfter(first + from)).isEqualTo(bytes(entries.subList(from + 1, entries.size())));
         }
     }
@@ -189,7 +199,7 @@ class LogMetadataTest {
     @Test
     void theCacheRefusesAGap() {
         EntryCache cache = new EntryCache(1);
-        assertThatThrownBy(() -> cache.append(data(2, 1))).isInstanceOf(InvariantViolation.class);
+        assertThatThrownBy(() -> cache.append(EntryRun.of(data(2, 1)))).isInstanceOf(InvariantViolation.class);
         assertThatThrownBy(() -> cache.slice(1, 1)).isInstanceOf(InvariantViolation.class);
     }
 }

@@ -143,9 +143,7 @@ class SnapshotPaperTest {
         @Test
         void whatWasDroppedIsNotInMemoryEither() {
             RaftLog log = new RaftLog(OPTIONS, StoredLog.EMPTY);
-            log.append(config(1, 1, ABC));
-            log.append(data(2, 1));
-            log.append(data(3, 1));
+            log.append(List.of(config(1, 1, ABC), data(2, 1), data(3, 1)));
             log.takePersist(null);
             log.commitTo(2);
             log.compact(2);

@@ -79,6 +79,6 @@ final class SessionMutants {
                             """),
                     RAFT.edit(
                             "runtime/PendingAppend",
-                            "if (!STATE.compareAndSet(this, QUEUED, SENT)) {",
-                            "if (!STATE.compareAndSet(this, QUEUED, SENT) && state != SENT) {")));
+                            "return leaveQueue(SENT) == QUEUED;",
+                            "return leaveQueue(SENT) != WITHDRAWN;")));
 }

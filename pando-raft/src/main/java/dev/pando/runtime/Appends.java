@@ -2,7 +2,9 @@ package dev.pando.runtime;
 
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.MemberId;
@@ -167,7 +169,8 @@ final class Appends {
     void applied(List<LogEntry> entries) {
         Session.@Nullable Run run = null;
         long session = 0;
-        for (LogEntry entry : entries) {
+        for (EntryRun alike : Entries.runsOf(entries)) {
+            LogEntry entry = alike.first();
             if (entry.kind() == EntryKind.SESSION) {
                 opened(entry.session(), entry.index());
             }
@@ -178,12 +181,12 @@ final class Appends {
                 continue; // what came of commands is said when they are carried out
             }
             if (run != null && session == entry.session() && follows(run, entry)) {
-                run = new Session.Run(run.firstSequence(), run.count() + 1, run.firstIndex(), run.term());
+                run = new Session.Run(run.firstSequence(), run.count() + alike.size(), run.firstIndex(), run.term());
                 continue;
             }
             report(session, run);
             session = entry.session();
-            run = new Session.Run(entry.sequence(), 1, entry.index(), entry.term());
+            run = new Session.Run(entry.sequence(), alike.size(), entry.index(), entry.term());
         }
         report(session, run);
         becomeReady();

@@ -29,16 +29,19 @@ final class Gathering {
     private static final int MOST_IN_VAIN = 6;
 
     private final Loop node;
-    private final Consumer<List<PendingAppend>> taker;
+    private final Consumer<List<PendingAppend<?>>> taker;
 
     // Guarded by this.
-    private List<PendingAppend> appends = new ArrayList<>();
+    private List<PendingAppend<?>> appends = new ArrayList<>();
     private boolean closed;
 
     /** The node takes them when there are so many. */
     private int wanted = 1;
 
     // The node's loop's.
+
+    /** Empty: takes turns with {@link #appends}. Null while the taker has it. */
+    private @Nullable List<PendingAppend<?>> spare;
 
     /** Ends the wait for others; null while nobody is waited for. */
     private Loop.@Nullable Timer patience;
@@ -52,14 +55,14 @@ final class Gathering {
     /** How often it was not tried since. */
     private int skipped;
 
-    /** @param taker is given what has come, on the node's loop */
-    Gathering(Loop node, Consumer<List<PendingAppend>> taker) {
+    /** @param taker is given what has come, on the node's loop, in a list that it may not keep */
+    Gathering(Loop node, Consumer<List<PendingAppend<?>>> taker) {
         this.node = node;
         this.taker = taker;
     }
 
     /** Called by any thread; false if nothing is taken any more. */
-    boolean add(PendingAppend append) {
+    boolean add(PendingAppend<?> append) {
         boolean isDue;
         synchronized (this) {
             if (closed) {
@@ -139,18 +142,21 @@ final class Gathering {
     void handOverAll() {
         stopWaiting();
         areExpected = false;
-        List<PendingAppend> taken;
+        List<PendingAppend<?>> taken;
         synchronized (this) {
             if (appends.isEmpty()) {
                 wanted = 1;
                 return; // without the list, to which others may add now
             }
             taken = appends;
-            appends = new ArrayList<>(taken.size()); // as many will come next, or so
+            appends = spare == null ? new ArrayList<>() : spare;
             wanted = ENOUGH;
         }
         patience = node.schedule(PATIENCE_NANOS, this::giveUp);
+        spare = null;
         taker.accept(taken);
+        taken.clear();
+        spare = taken;
     }
 
     private synchronized int size() {
@@ -162,9 +168,9 @@ final class Gathering {
     }
 
     /** Nothing is taken any more. What had come, and was not handed over. */
-    synchronized List<PendingAppend> close() {
+    synchronized List<PendingAppend<?>> close() {
         closed = true;
-        List<PendingAppend> left = appends;
+        List<PendingAppend<?>> left = appends;
         appends = new ArrayList<>();
         return left;
     }

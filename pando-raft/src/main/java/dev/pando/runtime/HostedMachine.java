@@ -36,12 +36,13 @@ final class HostedMachine<C, R> {
     /**
      * Carries out the command in an entry; an exception is one of the machine, or of its codec.
      *
-     * @param payload the entry's
+     * @param alike an entry of the same term and time
+     * @param payload of the entry at {@code index}
      */
-    CommandOutcome<R> apply(LogEntry entry, ByteBuffer payload) {
+    CommandOutcome<R> apply(long index, LogEntry alike, ByteBuffer payload) {
         C command = type.commands().decode(payload);
         try {
-            return outcome(machine.apply(context.of(entry), command));
+            return outcome(machine.apply(context.of(index, alike), command));
         } catch (CommandRejectedException e) {
             return new CommandOutcome<>(null, String.valueOf(e.getMessage()));
         }
@@ -71,10 +72,10 @@ final class HostedMachine<C, R> {
         private long timeMs;
         private @Nullable RandomGenerator random;
 
-        Context of(LogEntry entry) {
-            index = entry.index();
-            term = entry.term();
-            timeMs = entry.timeMs();
+        Context of(long next, LogEntry alike) {
+            index = next;
+            term = alike.term();
+            timeMs = alike.timeMs();
             random = null;
             return this;
         }

@@ -6,6 +6,7 @@ import dev.pando.Entry;
 import dev.pando.EntryTooLargeException;
 import dev.pando.Listener;
 import dev.pando.Log;
+import dev.pando.MachineType;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
@@ -100,13 +101,12 @@ final class LocalLog implements Log {
     @Override
     public CompletableFuture<Appended> appendAsync(byte[] payload) {
         checkIsForUsers();
-        return appendAsync(new PendingPayload(payload)).outcome();
+        return submitAsync(new PendingPayload(room, payload));
     }
 
-    /** A command, whose result comes from its machine. */
-    <R> CompletableFuture<R> submitAsync(PendingCommand<R> command) {
-        appendAsync(command);
-        return command.outcome();
+    /** Where commands for a machine come from. */
+    <C, R> PendingCommand.Target<C, R> target(MachineType<C, R> type) {
+        return new PendingCommand.Target<>(type, room);
     }
 
     <R> R submit(PendingCommand<R> command, Duration timeout) {
@@ -115,14 +115,14 @@ final class LocalLog implements Log {
         awaitRoom(command.payload().length, deadlineNanos);
         gather(command);
         try {
-            return await(command, command.outcome(), deadlineNanos);
+            return await(command, deadlineNanos);
         } catch (RuntimeException e) {
             withdraw(List.of(command));
             throw e;
         }
     }
 
-    private <A extends PendingAppend> A appendAsync(A append) {
+    <T> CompletableFuture<T> submitAsync(PendingAppend<T> append) {
         byte[] payload = append.payload();
         check(payload);
         if (room.take(held(payload.length))) {
@@ -143,13 +143,13 @@ final class LocalLog implements Log {
         List<Appended> where = new ArrayList<>(payloads.size());
         try {
             for (byte[] payload : payloads) {
-                PendingPayload append = new PendingPayload(payload);
+                PendingPayload append = new PendingPayload(room, payload);
                 awaitRoom(payload.length, deadlineNanos);
                 gather(append);
                 appends.add(append);
             }
             for (PendingPayload append : appends) {
-                where.add(await(append, append.outcome(), deadlineNanos));
+                where.add(await(append, deadlineNanos));
             }
         } catch (RuntimeException e) {
             withdraw(appends);
@@ -194,8 +194,8 @@ final class LocalLog implements Log {
     }
 
     /** There is room for it, which was taken. */
-    private void gather(PendingAppend append) {
-        append.outcome().holds(room, held(append.payload().length));
+    private void gather(PendingAppend<?> append) {
+        append.holds(held(append.payload().length));
         if (!node.own().gathering().add(append)) {
             RaftException reason = Objects.requireNonNull(closed);
             append.fail(new ClosedException(reason.getMessage() + " Not appended.", reason));
@@ -206,15 +206,15 @@ final class LocalLog implements Log {
         return payloadBytes + OVERHEAD_BYTES;
     }
 
-    private static <T> T await(PendingAppend append, CompletableFuture<T> outcome, long deadlineNanos) {
+    private static <T> T await(PendingAppend<T> append, long deadlineNanos) {
         return Waiting.await(
-                outcome,
+                append,
                 Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())),
                 () -> givenUp(append, "The append was not committed within its time limit", null),
                 e -> givenUp(append, "The thread was interrupted while the append was under way", e));
     }
 
-    private static RaftException givenUp(PendingAppend append, String why, @Nullable InterruptedException cause) {
+    private static RaftException givenUp(PendingAppend<?> append, String why, @Nullable InterruptedException cause) {
         RaftException failure = append.withdraw()
                 ? new NotDoneException(why + "; it was not sent yet, and will not be appended.")
                 : new OutcomeUnknownException(why + "; it was sent, and may yet be committed, once.");
@@ -225,10 +225,10 @@ final class LocalLog implements Log {
     }
 
     /** Whoever waited waits no more: what was not sent never will be. */
-    private static void withdraw(List<? extends PendingAppend> appends) {
-        for (PendingAppend append : appends) {
+    private static void withdraw(List<? extends PendingAppend<?>> appends) {
+        for (PendingAppend<?> append : appends) {
             if (append.withdraw()) {
-                append.outcome().cancel(false);
+                append.cancel(false);
             }
         }
     }
@@ -241,7 +241,7 @@ final class LocalLog implements Log {
             compacting = List.copyOf(compactions);
         }
         room.close();
-        List<PendingAppend> never = node.own().gathering().close();
+        List<PendingAppend<?>> never = node.own().gathering().close();
         delivery.loop()
                 .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
                         "The member stopped while its log was compacted: the former snapshot counts, or this one.",

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 final class LocalMachine<C, R> implements Machine<C, R> {
     private final MachineType<C, R> type;
     private final int id;
+    private final PendingCommand.Target<C, R> target;
     private final LocalLog log;
     private final LocalSync sync;
     private final MachineHost host;
@@ -20,6 +21,7 @@ final class LocalMachine<C, R> implements Machine<C, R> {
     LocalMachine(MachineType<C, R> type, LocalLog log, LocalSync sync, MachineHost host, long timeoutMs) {
         this.type = type;
         this.id = type.id();
+        this.target = log.target(type);
         this.log = log;
         this.sync = sync;
         this.host = host;
@@ -38,16 +40,12 @@ final class LocalMachine<C, R> implements Machine<C, R> {
 
     @Override
     public R submit(C command, Duration timeout) {
-        return log.submit(pending(command), timeout);
+        return log.submit(target.pending(command), timeout);
     }
 
     @Override
     public CompletableFuture<R> submitAsync(C command) {
-        return log.submitAsync(pending(command));
-    }
-
-    private PendingCommand<R> pending(C command) {
-        return new PendingCommand<>(type, id, type.commands().encode(command));
+        return log.submitAsync(target.pending(command));
     }
 
     @Override

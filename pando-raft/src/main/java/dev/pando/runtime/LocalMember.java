@@ -144,7 +144,8 @@ public final class LocalMember implements Member {
         if (host == null) {
             throw new IllegalArgumentException("Member " + self + " has no machines.");
         }
-        return host.skipping(index);
+        host.checkIsHaltedAt(index);
+        return log.target(OperatorMachine.TYPE).pending(index);
     }
 
     @Override

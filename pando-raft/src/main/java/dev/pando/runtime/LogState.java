@@ -2,7 +2,9 @@ package dev.pando.runtime;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
@@ -79,14 +81,17 @@ final class LogState {
             if (entries.isEmpty()) {
                 return false;
             }
-            entries.forEach(this::apply);
+            for (EntryRun run : Entries.runsOf(entries)) {
+                apply(run);
+            }
         }
         return true;
     }
 
-    /** The next entry. */
-    void apply(LogEntry entry) {
-        sessions.apply(entry);
+    /** The next entries. */
+    void apply(EntryRun run) {
+        sessions.apply(run);
+        LogEntry entry = run.last();
         index = entry.index();
         term = entry.term();
         timeMs = Math.max(timeMs, entry.timeMs());

@@ -8,11 +8,14 @@ import dev.pando.MachinesStatus;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.RegisteredMachine;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.PayloadView;
 import dev.pando.transport.Packet;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -68,7 +71,7 @@ final class MachineHost {
     private Delivery.@Nullable Feed feed;
 
     /** Own commands that are committed and not carried out yet, by index. */
-    private final ArrayDeque<PendingCommand<?>> claims = new ArrayDeque<>();
+    private final ArrayDeque<Claim> claims = new ArrayDeque<>();
 
     /** Answers to these that are to be given together. */
     private List<Runnable> settled = new ArrayList<>();
@@ -290,35 +293,17 @@ final class MachineHost {
     }
 
     private void apply(List<LogEntry> entries, LogState now) {
-        for (LogEntry next : entries) {
-            if (next.index() != now.index() + 1) {
-                throw new IllegalStateException(
-                        "Entry " + next.index() + " came to the machines after " + now.index() + ".");
-            }
-            if (halted != null && halted.index() == next.index()) {
-                isLooking = true; // an operator may say further on that it is to be skipped
-                feed(next.index() + 1);
-                break;
-            }
-            CommandOutcome<?> outcome = null;
-            if (next.kind() == EntryKind.DATA) {
-                outcome = carryOut(next);
-                if (outcome == null) {
-                    return; // they begin anew
-                }
-            }
-            now.apply(next);
-            snapshots.applied(next);
-            if (next.kind() == EntryKind.SESSION) {
-                results.forget(next.session()); // of one that had the id before
-            }
-            if (outcome == null && next.kind() != EntryKind.NOOP) {
-                results.retain(session -> isOpen(now, session));
-            }
-            settle(next, outcome);
-            if (closed != null) {
+        long haltedIndex = halted == null ? Long.MAX_VALUE : halted.index();
+        int beforeHalt =
+                (int) Math.min(entries.size(), haltedIndex - entries.get(0).index());
+        for (EntryRun run : Entries.runsOf(entries.subList(0, beforeHalt))) {
+            if (!apply(run, now)) {
                 return;
             }
+        }
+        if (beforeHalt < entries.size()) {
+            isLooking = true; // an operator may say further on that it is to be skipped
+            feed(haltedIndex + 1);
         }
         payloads.clear();
         clients.flush();
@@ -326,49 +311,90 @@ final class MachineHost {
         takeSnapshotIfDue();
     }
 
+    /** Whether they go on after it. */
+    private boolean apply(EntryRun run, LogState now) {
+        LogEntry first = run.first();
+        if (first.index() != now.index() + 1) {
+            throw new IllegalStateException(
+                    "Entry " + first.index() + " came to the machines after " + now.index() + ".");
+        }
+        int count = first.kind() == EntryKind.DATA ? carryOut(run) : 1;
+        if (count == 0) {
+            return false; // they begin anew
+        }
+        EntryRun applied = run.part(0, count);
+        now.apply(applied);
+        snapshots.applied(applied);
+        if (first.kind() == EntryKind.SESSION) {
+            results.forget(first.session()); // of one that had the id before
+        }
+        if (first.kind() == EntryKind.SESSION || first.kind() == EntryKind.CONFIG) {
+            results.retain(session -> isOpen(now, session));
+        }
+        return closed == null;
+    }
+
     private static boolean isOpen(LogState now, long session) {
         return now.sessions().get(session) != null;
     }
 
-    /** Null if that was not possible: then nothing more is. */
-    private @Nullable CommandOutcome<?> carryOut(LogEntry entry) {
-        HostedMachine<?, ?> machine = machineOf.get(entry.machine());
+    /** How many were carried out: all, unless the member stops. 0 if one could not be: then nothing counts that the machines have done. */
+    private int carryOut(EntryRun run) {
+        LogEntry first = run.first();
+        HostedMachine<?, ?> machine = machineOf.get(first.machine());
+        int count = 0;
+        int position = 0;
         try {
-            if (operator.hasPassed(entry.index())) {
-                String said = "An operator has had this command skipped.";
-                return keep(entry, new CommandOutcome<>(null, said), OperatorMachine.TYPE);
-            }
-            if (machine == null) {
-                throw new IllegalStateException("Entry " + entry.index()
-                        + " is for a machine that was not registered at this member, which has "
-                        + names(machines.values().stream().map(HostedMachine::type))
-                        + ". Register the same machines at all members.");
-            }
-            return carryOut(machine, entry);
+            do {
+                carryOut(machine, first, count, payloads.of(run, position));
+                position += run.lengthAt(position);
+            } while (++count < run.size() && closed == null);
+            return count;
         } catch (RuntimeException | Error e) {
             if (isFatal(e)) {
                 state = null; // a machine may have half of the command: no snapshot is taken of that
             }
             rethrowFatal(e);
-            halt(entry.index(), machine, e);
-            return null;
+            halt(first.index() + count, machine, e);
+            return 0;
         }
     }
 
-    private <C, R> CommandOutcome<R> carryOut(HostedMachine<C, R> machine, LogEntry entry) {
-        return keep(entry, machine.apply(entry, payloads.of(entry)), machine.type());
+    /** The command that comes so many after the first of its run. */
+    private <C, R> void carryOut(@Nullable HostedMachine<C, R> machine, LogEntry first, int after, ByteBuffer payload) {
+        long index = first.index() + after;
+        if (operator.hasPassed(index)) {
+            String said = "An operator has had this command skipped.";
+            keep(first, after, new CommandOutcome<>(null, said), OperatorMachine.TYPE);
+        } else if (machine != null) {
+            keep(first, after, machine.apply(index, first, payload), machine.type());
+        } else {
+            throw new IllegalStateException("Entry " + index
+                    + " is for a machine that was not registered at this member, which has "
+                    + names(machines.values().stream().map(HostedMachine::type))
+                    + ". Register the same machines at all members.");
+        }
     }
 
-    /** For whoever sends the command again. */
-    private <R> CommandOutcome<R> keep(LogEntry entry, CommandOutcome<R> outcome, MachineType<?, R> type) {
-        if (entry.session() != 0) {
-            byte[] encoded = outcome.encode(type.results());
-            results.add(entry.session(), entry.sequence(), encoded);
-            if (entry.index() > reached) { // else they begin anew, and it was said before
-                clients.carriedOut(entry.session(), entry.sequence(), encoded);
+    /** For whoever waits for the command, or sends it again. */
+    private <R> void keep(LogEntry first, int after, CommandOutcome<R> outcome, MachineType<?, R> type) {
+        long session = first.session();
+        if (session == 0) {
+            return;
+        }
+        long sequence = first.sequence() + after;
+        byte[] encoded = outcome.encode(type.results());
+        results.add(session, sequence, encoded);
+        if (first.index() + after > reached) { // else they begin anew, and it was said before
+            clients.carriedOut(session, sequence, encoded);
+        }
+        Claim claim = claims.peek();
+        if (claim != null) {
+            claim.carriedOut(session, sequence, outcome);
+            if (claim.isSettled()) {
+                claims.remove().answerInto(settled);
             }
         }
-        return outcome;
     }
 
     /** For messages. */
@@ -393,8 +419,7 @@ final class MachineHost {
         show(); // before anybody is told
         clients.flush();
         clients.sessions().forEach(session -> refuse(session, why));
-        List<PendingCommand<?>> unsettled = List.copyOf(claims);
-        claims.clear();
+        List<PendingAppend<?>> unsettled = giveUpClaims();
         callbacks(() -> unsettled.forEach(claim -> claim.fail(again(why))));
         drained(waiting.tailMap(index)).forEach(waiter -> waiter.failed().accept(again(why)));
         load();
@@ -433,22 +458,25 @@ final class MachineHost {
         settle(now.index());
     }
 
-    /** Answers who waits for the command in an entry that was carried out. */
-    private void settle(LogEntry entry, @Nullable CommandOutcome<?> outcome) {
-        PendingCommand<?> first = claims.peek();
-        if (outcome != null
-                && first != null
-                && first.session() == entry.session()
-                && first.sequence() == entry.sequence()) {
-            claims.remove();
-            settled.add(first.answer(outcome));
+    /** Those that were not carried out; the others are among the settled. */
+    private List<PendingAppend<?>> giveUpClaims() {
+        List<PendingAppend<?>> unsettled = new ArrayList<>();
+        for (Claim claim : claims) {
+            claim.answerInto(settled);
+            unsettled.addAll(claim.giveUpFrom(0));
         }
+        claims.clear();
+        return unsettled;
     }
 
-    /** Answers who waits for commands up to an index, and has not been answered as they were carried out. */
+    /** Answers who waits for commands up to an index. */
     private void settle(long index) {
-        for (PendingCommand<?> next = claims.peek(); next != null && next.index() <= index; next = claims.peek()) {
-            settled.add(fromResults(claims.remove()));
+        for (Claim next = claims.peek(); next != null; next = claims.peek()) {
+            next.answerUpTo(index, results, settled);
+            if (!next.isSettled()) {
+                break;
+            }
+            claims.remove();
         }
         if (!settled.isEmpty()) {
             List<Runnable> answers = settled;
@@ -457,32 +485,22 @@ final class MachineHost {
         }
     }
 
-    private Runnable fromResults(PendingCommand<?> claim) {
-        byte[] encoded = results.find(claim.session(), claim.sequence());
-        if (encoded != null) {
-            return () -> claim.carriedOut(encoded);
-        }
-        RaftException lost = new OutcomeUnknownException(
-                "The command has taken effect, once; its result is not known any more, since a snapshot took its place.");
-        return () -> claim.fail(lost);
-    }
-
     private void callbacks(Runnable task) {
         parts.delivery().loop().executeHere(task);
     }
 
     /** Own commands are committed, in the order of the log. Called by the node's loop, before their entries are delivered. */
-    void claim(List<PendingCommand<?>> committed) {
+    void claim(List<Claim> committed) {
         loop.execute(() -> {
             MachineHaltedException why = halted;
             RaftException reason = closed;
-            for (PendingCommand<?> claim : committed) {
-                boolean isBehind = why != null && claim.index() >= why.index() && !claim.isFor(OperatorMachine.TYPE);
+            for (Claim claim : committed) {
                 if (reason != null) {
-                    callbacks(() -> claim.fail(unsettled(reason)));
-                } else if (isBehind) {
-                    callbacks(() -> claim.fail(again(Objects.requireNonNull(why))));
-                } else {
+                    claim.giveUpFrom(0).forEach(command -> callbacks(() -> command.fail(unsettled(reason))));
+                } else if (why != null && claim.machine() != OperatorMachine.TYPE.id()) {
+                    claim.giveUpFrom(why.index()).forEach(command -> callbacks(() -> command.fail(again(why))));
+                }
+                if (!claim.isSettled()) {
                     claims.add(claim);
                 }
             }
@@ -622,20 +640,16 @@ final class MachineHost {
     }
 
     /**
-     * A command that has the machines skip the one that has halted them. Called by any thread.
+     * Before they are told to skip a command. Called by any thread.
      *
      * @throws IllegalArgumentException if they are not halted there
      */
-    PendingCommand<String> skipping(long index) {
+    void checkIsHaltedAt(long index) {
         MachinesStatus now = status;
         if (index < 1 || now.haltedIndex() != index) {
             throw new IllegalArgumentException("Entry " + index + " can't be skipped: the machines of this member "
                     + (now.haltedIndex() == 0 ? "are not halted." : "are halted at " + now.haltedIndex() + "."));
         }
-        return new PendingCommand<>(
-                OperatorMachine.TYPE,
-                OperatorMachine.TYPE.id(),
-                OperatorMachine.TYPE.commands().encode(index));
     }
 
     /** Read by any thread. */
@@ -656,9 +670,8 @@ final class MachineHost {
         loop.execute(() -> {
             feed = null;
             drained(waiting).forEach(waiter -> waiter.failed().accept(ended));
-            List<Runnable> answers = List.copyOf(settled); // of a run that something has ended in the middle
-            List<PendingCommand<?>> left = List.copyOf(claims);
-            claims.clear();
+            List<PendingAppend<?>> left = giveUpClaims();
+            List<Runnable> answers = List.copyOf(settled); // of entries that something has ended in the middle
             callbacks(() -> {
                 answers.forEach(Runnable::run);
                 left.forEach(claim -> claim.fail(unsettled(reason)));

@@ -4,7 +4,7 @@ import dev.pando.CompactionPolicy;
 import dev.pando.InvalidDataException;
 import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
-import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
@@ -135,9 +135,9 @@ final class MachineSnapshots {
         }
     }
 
-    void applied(LogEntry entry) {
-        logBytes += entry.length();
-        entries++;
+    void applied(EntryRun run) {
+        logBytes += run.bytes();
+        entries += run.size();
     }
 
     /** The next time that none is under way one is taken, though none is due, unless there is one by then. */

@@ -1,7 +1,9 @@
 package dev.pando.runtime;
 
 import dev.pando.Vitals;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
@@ -57,10 +59,10 @@ final class Measurements {
     void applied(List<LogEntry> entries) {
         long count = 0;
         long bytes = 0;
-        for (LogEntry entry : entries) {
-            if (entry.kind() == EntryKind.DATA) {
-                count++;
-                bytes += entry.length();
+        for (EntryRun run : Entries.runsOf(entries)) {
+            if (run.first().kind() == EntryKind.DATA) {
+                count += run.size();
+                bytes += run.bytes();
             }
         }
         add(appends, count);

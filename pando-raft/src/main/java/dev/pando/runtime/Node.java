@@ -12,7 +12,9 @@ import dev.pando.core.RaftCore;
 import dev.pando.core.Ready;
 import dev.pando.core.Role;
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
@@ -211,8 +213,8 @@ final class Node {
 
     private void applied(List<LogEntry> entries) {
         witness.applies(core, entries);
-        for (LogEntry entry : entries) {
-            sessions.apply(entry);
+        for (EntryRun run : Entries.runsOf(entries)) {
+            sessions.apply(run);
         }
         observation.measurements().applied(entries);
         board.progressed();
@@ -226,7 +228,8 @@ final class Node {
             parts.delivery().applied(entries, core.durableIndex());
         }
         appends.applied(entries);
-        for (LogEntry entry : entries) {
+        for (EntryRun run : Entries.runsOf(entries)) {
+            LogEntry entry = run.first();
             if (entry.kind() == EntryKind.CONFIG) {
                 tenure.applied(entry.index(), Configuration.decode(entry.payload()));
             }
@@ -234,7 +237,8 @@ final class Node {
     }
 
     private void checkIsForUsers(List<LogEntry> entries) {
-        for (LogEntry entry : entries) {
+        for (EntryRun run : Entries.runsOf(entries)) {
+            LogEntry entry = run.first();
             if (entry.machine() != 0) {
                 fail(new InvalidDataException("Entry " + entry.index()
                         + " is a command for a machine, and this member was started without machines: register those of the"
@@ -268,7 +272,7 @@ final class Node {
     }
 
     /** Own commands are committed. */
-    void claim(List<PendingCommand<?>> committed) {
+    void claim(List<Claim> committed) {
         if (machines != null) {
             machines.claim(committed);
         }
@@ -404,8 +408,8 @@ final class Node {
 
     /** Whether others may wait to hear that these are committed: not for what this member's own callers have appended. */
     private boolean isAwaitedElsewhere(List<LogEntry> committed) {
-        for (LogEntry entry : committed) {
-            if (entry.session() != own.id() || entry.kind() != EntryKind.DATA) {
+        for (EntryRun run : Entries.runsOf(committed)) {
+            if (run.first().session() != own.id() || run.first().kind() != EntryKind.DATA) {
                 return true;
             }
         }

@@ -29,7 +29,7 @@ final class OwnRoute implements OwnSession.Route {
     }
 
     @Override
-    public void claim(List<PendingCommand<?>> committed) {
+    public void claim(List<Claim> committed) {
         node.claim(committed);
     }
 

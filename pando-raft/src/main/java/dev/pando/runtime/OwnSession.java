@@ -4,7 +4,9 @@ import dev.pando.Appended;
 import dev.pando.ClosedException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
@@ -32,13 +34,13 @@ final class OwnSession {
     private final int patienceTicks;
 
     /** Without a number yet. */
-    private final ArrayDeque<PendingAppend> unsent = new ArrayDeque<>();
+    private final ArrayDeque<PendingAppend<?>> unsent = new ArrayDeque<>();
 
-    /** With numbers that follow one another, not yet applied. */
-    private final ArrayDeque<PendingAppend> inFlight = new ArrayDeque<>();
+    /** With the numbers before {@link #nextSequence}, not yet applied. */
+    private final ArrayDeque<PendingAppend<?>> inFlight = new ArrayDeque<>();
 
-    /** Of those in flight, which to send (again). */
-    private final ArrayDeque<PendingAppend> toSend = new ArrayDeque<>();
+    /** The last of those in flight, as far as they are to be sent (again). */
+    private final ArrayDeque<PendingAppend<?>> toSend = new ArrayDeque<>();
 
     private long inFlightBytes;
     private long session;
@@ -76,7 +78,7 @@ final class OwnSession {
         void complete(List<Runnable> completions);
 
         /** These commands are committed: their results are due. In the order of the log. */
-        void claim(List<PendingCommand<?>> committed);
+        void claim(List<Claim> committed);
     }
 
     OwnSession(Loop node, Route route, int patienceTicks) {
@@ -99,7 +101,7 @@ final class OwnSession {
         return unsent.size() + inFlight.size();
     }
 
-    void add(List<PendingAppend> appends) {
+    void add(List<PendingAppend<?>> appends) {
         if (closed != null) {
             route.complete(failures(appends, closed));
             return;
@@ -129,28 +131,14 @@ final class OwnSession {
             return;
         }
         List<Runnable> completions = new ArrayList<>();
-        List<PendingCommand<?>> claims = new ArrayList<>(entries.size());
-        for (LogEntry entry : entries) {
-            if (entry.session() != session) {
-                continue;
-            }
-            ticksWithoutProgress = 0;
-            patience = 1;
-            PendingAppend first = inFlight.peek();
-            if (entry.kind() == EntryKind.SESSION) {
-                opened(entry.index());
-            } else if (first != null && first.sequence() == entry.sequence()) {
-                inFlight.remove();
-                inFlightBytes -= first.payload().length;
-                if (first instanceof PendingCommand<?> command) {
-                    claims.add(command.committed(session, entry.index()));
-                } else if (first instanceof PendingPayload payload) {
-                    Appended where = new Appended(entry.index(), entry.term());
-                    completions.add(() -> payload.outcome().complete(where));
-                }
+        List<Claim> claims = new ArrayList<>();
+        int before = inFlight.size();
+        for (EntryRun run : Entries.runsOf(entries)) {
+            if (run.first().session() == session) {
+                applied(run, completions, claims);
             }
         }
-        gathering.answered(completions.size() + claims.size());
+        gathering.answered(before - inFlight.size());
         if (!completions.isEmpty()) {
             route.complete(completions);
         }
@@ -158,6 +146,51 @@ final class OwnSession {
             route.claim(claims);
         }
         pump();
+    }
+
+    private void applied(EntryRun run, List<Runnable> completions, List<Claim> claims) {
+        ticksWithoutProgress = 0;
+        patience = 1;
+        LogEntry first = run.first();
+        if (first.kind() == EntryKind.SESSION) {
+            opened(first.index());
+            return;
+        }
+        long sequence = firstInFlight();
+        long known = sequence - first.sequence();
+        if (known < 0 || known >= run.size() || inFlight.isEmpty()) {
+            return;
+        }
+        long index = first.index() + known;
+        PendingAppend<?>[] appends = land(Math.min(run.size() - (int) known, inFlight.size()));
+        if (appends[0] instanceof PendingCommand) {
+            claims.add(new Claim(session, sequence, index, appends));
+            return;
+        }
+        long term = first.term();
+        completions.add(() -> {
+            for (int i = 0; i < appends.length; i++) {
+                ((PendingPayload) appends[i]).complete(new Appended(index + i, term));
+            }
+        });
+    }
+
+    private long firstInFlight() {
+        return nextSequence - inFlight.size();
+    }
+
+    /** The first so many are in flight no more. */
+    private PendingAppend<?>[] land(int count) {
+        PendingAppend<?>[] landed = new PendingAppend<?>[count];
+        for (int i = 0; i < count; i++) {
+            landed[i] = inFlight.remove();
+            inFlightBytes -= landed[i].payload().length;
+            landed[i].releasePayload();
+        }
+        while (toSend.size() > inFlight.size()) {
+            toSend.remove();
+        }
+        return landed;
     }
 
     /** Where what is appended comes from. */
@@ -184,19 +217,16 @@ final class OwnSession {
         }
         opened(own.openedIndex());
         List<Runnable> completions = new ArrayList<>();
-        List<PendingCommand<?>> claims = new ArrayList<>();
-        for (PendingAppend first = inFlight.peek();
-                first != null && first.sequence() <= own.lastSequence();
-                first = inFlight.peek()) {
-            inFlight.remove();
-            inFlightBytes -= first.payload().length;
-            if (first instanceof PendingCommand<?> command) {
-                claims.add(command.committed(session, own.lastIndex()));
-            } else if (first instanceof PendingPayload payload) {
-                completions.add(completion(payload, own));
+        List<Claim> claims = new ArrayList<>();
+        while (!inFlight.isEmpty() && firstInFlight() <= own.lastSequence()) {
+            long sequence = firstInFlight();
+            PendingAppend<?> first = land(1)[0];
+            if (first instanceof PendingPayload payload) {
+                completions.add(completion(payload, sequence, own));
+            } else {
+                claims.add(new Claim(session, sequence, own.lastIndex(), first));
             }
         }
-        toSend.removeIf(append -> append.sequence() <= own.lastSequence());
         route.complete(completions);
         if (!claims.isEmpty()) {
             route.claim(claims);
@@ -204,10 +234,10 @@ final class OwnSession {
         pump();
     }
 
-    private static Runnable completion(PendingPayload append, Session own) {
-        for (Session.Run run : own.find(append.sequence(), append.sequence())) {
+    private static Runnable completion(PendingPayload append, long sequence, Session own) {
+        for (Session.Run run : own.find(sequence, sequence)) {
             Appended where = new Appended(run.firstIndex(), run.term());
-            return () -> append.outcome().complete(where);
+            return () -> append.complete(where);
         }
         RaftException unknown = new OutcomeUnknownException(
                 "The append was committed, once, but a snapshot took the place of its entry: where it stood is not known any"
@@ -237,7 +267,7 @@ final class OwnSession {
     }
 
     void tick() {
-        unsent.removeIf(append -> append.outcome().isDone() && append.withdraw());
+        unsent.removeIf(append -> append.isDone() && append.withdraw());
         if (isIdle()) {
             return;
         }
@@ -253,7 +283,7 @@ final class OwnSession {
     void close(RaftException cause) {
         closed = cause;
         List<Runnable> completions = new ArrayList<>();
-        for (PendingAppend append : inFlight) {
+        for (PendingAppend<?> append : inFlight) {
             RaftException unknown = new OutcomeUnknownException(
                     "The append was sent, and the member stopped before the outcome was known: it may be committed, once.",
                     cause);
@@ -266,9 +296,9 @@ final class OwnSession {
         route.complete(completions);
     }
 
-    private static List<Runnable> failures(Iterable<PendingAppend> appends, RaftException cause) {
+    private static List<Runnable> failures(Iterable<PendingAppend<?>> appends, RaftException cause) {
         List<Runnable> completions = new ArrayList<>();
-        for (PendingAppend append : appends) {
+        for (PendingAppend<?> append : appends) {
             completions.add(() -> append.failUnsent(cause));
         }
         return completions;
@@ -292,20 +322,21 @@ final class OwnSession {
             route.open(session);
         }
         while (open && pausedTicks == 0) {
-            PendingAppend first = next();
+            long sequence = nextSequence - toSend.size();
+            PendingAppend<?> first = next();
             if (first == null) {
                 return;
             }
-            route.append(new Packet.Append(
-                    session, openedIndex, first.sequence(), false, first.machine(), payloadsFrom(first)));
+            route.append(
+                    new Packet.Append(session, openedIndex, sequence, false, first.machine(), payloadsFrom(first)));
         }
     }
 
     /** As many as go in one packet: commands of the same machine. */
-    private List<byte[]> payloadsFrom(PendingAppend first) {
+    private List<byte[]> payloadsFrom(PendingAppend<?> first) {
         List<byte[]> payloads = new ArrayList<>(Math.min(USUAL_PACKET, 1 + toSend.size() + unsent.size()));
         long bytes = 0;
-        for (PendingAppend append = first; append != null; append = next()) {
+        for (PendingAppend<?> append = first; append != null; append = next()) {
             if (append.machine() != first.machine()) {
                 toSend.addFirst(append);
                 break;
@@ -320,18 +351,18 @@ final class OwnSession {
     }
 
     /** Those that are to be sent again come first. */
-    private @Nullable PendingAppend next() {
-        PendingAppend again = toSend.poll();
+    private @Nullable PendingAppend<?> next() {
+        PendingAppend<?> again = toSend.poll();
         return again == null ? numberNext() : again;
     }
 
-    private @Nullable PendingAppend numberNext() {
+    private @Nullable PendingAppend<?> numberNext() {
         while (inFlight.size() < MAX_IN_FLIGHT && inFlightBytes < MAX_IN_FLIGHT_BYTES) {
-            PendingAppend next = unsent.poll();
+            PendingAppend<?> next = unsent.poll();
             if (next == null) {
                 return null;
             }
-            if (next.send(nextSequence)) {
+            if (next.send()) {
                 nextSequence++;
                 inFlight.add(next);
                 inFlightBytes += next.payload().length;
@@ -343,7 +374,7 @@ final class OwnSession {
 
     private void loseSession(String detail) {
         List<Runnable> completions = new ArrayList<>();
-        for (PendingAppend append : inFlight) {
+        for (PendingAppend<?> append : inFlight) {
             RaftException unknown = new OutcomeUnknownException("The append was sent, and its session is gone ("
                     + detail + "): it may have been committed, once. It is not sent again.");
             completions.add(() -> append.fail(unknown));

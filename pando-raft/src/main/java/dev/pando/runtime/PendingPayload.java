@@ -3,15 +3,21 @@ package dev.pando.runtime;
 import dev.pando.Appended;
 
 /** A payload of one of this member's callers, who wants to know where it stands. */
-final class PendingPayload extends PendingAppend {
-    private final PendingResult<Appended> where = new PendingResult<>();
+final class PendingPayload extends PendingAppend<Appended> {
+    private final PendingRoom room;
 
-    PendingPayload(byte[] payload) {
-        super(payload, 0);
+    PendingPayload(PendingRoom room, byte[] payload) {
+        super(payload);
+        this.room = room;
     }
 
     @Override
-    PendingResult<Appended> outcome() {
-        return where;
+    int machine() {
+        return 0;
+    }
+
+    @Override
+    PendingRoom room() {
+        return room;
     }
 }

@@ -77,13 +77,12 @@ final class Session {
             return firstSequence + count - 1;
         }
 
-        /** Whether it is longer by these now: they have to follow it. */
-        private boolean growsBy(int more, long index, long termThere) {
-            boolean follows = term == termThere && firstIndex + count == index && count + more <= WINDOW;
-            if (follows) {
-                count += more;
-            }
-            return follows;
+        /** By how many of these it is longer now: they have to follow it. */
+        private int grow(int more, long index, long termThere) {
+            boolean follows = term == termThere && firstIndex + count == index;
+            int taken = follows ? Math.max(0, Math.min(more, WINDOW - count)) : 0;
+            count += taken;
+            return taken;
         }
     }
 
@@ -180,7 +179,7 @@ final class Session {
         append(run.firstSequence(), run.count(), run.firstIndex(), run.term(), timeMs);
     }
 
-    /** As {@link #append(Run, long)}, for what is done with each entry. */
+    /** As {@link #append(Run, long)}, without an object for it. What is remembered is the same whether entries come together or one by one. */
     void append(long firstSequence, int count, long firstIndex, long term, long timeMs) {
         if (firstSequence != lastSequence + 1) {
             throw new IllegalStateException("Session %x has sequence number %d at index %d after %d: the log breaks the"
@@ -190,8 +189,11 @@ final class Session {
         lastSequence = firstSequence + count - 1;
         renew(firstIndex + count - 1, timeMs);
         Stretch last = stretches.peekLast();
-        if (last == null || !last.growsBy(count, firstIndex, term)) {
-            stretches.addLast(new Stretch(new Run(firstSequence, count, firstIndex, term)));
+        int placed = last == null ? 0 : last.grow(count, firstIndex, term);
+        while (placed < count) {
+            int more = Math.min(WINDOW, count - placed);
+            stretches.addLast(new Stretch(new Run(firstSequence + placed, more, firstIndex + placed, term)));
+            placed += more;
         }
         while (!stretches.isEmpty() && stretches.getFirst().lastSequence() <= lastSequence - WINDOW) {
             stretches.removeFirst();

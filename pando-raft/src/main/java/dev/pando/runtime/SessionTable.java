@@ -1,6 +1,7 @@
 package dev.pando.runtime;
 
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.Configuration;
@@ -110,8 +111,9 @@ final class SessionTable {
         return sessions.size();
     }
 
-    /** The next entry of the log. */
-    void apply(LogEntry entry) {
+    /** The next entries of the log. */
+    void apply(EntryRun run) {
+        LogEntry entry = run.first();
         long timeMs = entry.timeMs();
         switch (entry.kind()) {
             case NOOP -> {
@@ -123,7 +125,7 @@ final class SessionTable {
             case SESSION -> open(entry.session(), entry.payload(), entry.index(), timeMs);
             case DATA -> {
                 if (entry.session() != 0) {
-                    used(entry).append(entry.sequence(), 1, entry.index(), entry.term(), timeMs);
+                    used(entry).append(entry.sequence(), run.size(), entry.index(), entry.term(), timeMs);
                 }
             }
         }

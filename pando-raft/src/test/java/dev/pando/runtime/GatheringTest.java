@@ -19,13 +19,17 @@ class GatheringTest {
     private final Gathering gathering =
             new Gathering(loop, appends -> taken.add(appends.size() + " at " + loop.nanoTime() / US));
 
+    private static PendingPayload pending() {
+        return new PendingPayload(new PendingRoom(1), new byte[1]);
+    }
+
     /** So many are answered now; some come back, each so many microseconds later. */
     private void round(int answered, int... backAfterUs) {
         long now = loop.nanoTime();
         gathering.answered(answered);
         for (int us : backAfterUs) {
             loop.runUntil(now + us * US);
-            assertThat(gathering.add(new PendingPayload(new byte[1]))).isTrue();
+            assertThat(gathering.add(pending())).isTrue();
             loop.runUntil(now + us * US);
         }
     }
@@ -42,7 +46,7 @@ class GatheringTest {
         round(0, 5, 10, 20, 90);
         gathering.answered(1); // and is back with those who waited
         loop.runUntil(100 * US);
-        gathering.add(new PendingPayload(new byte[1]));
+        gathering.add(pending());
         loop.runUntil(100 * US);
         assertThat(taken).containsExactly("1 at 5", "4 at 100");
     }
@@ -145,7 +149,7 @@ class GatheringTest {
     void nothing_is_taken_any_more_once_it_is_closed() {
         round(4, 10, 20);
         assertThat(gathering.close()).hasSize(2);
-        assertThat(gathering.add(new PendingPayload(new byte[1]))).isFalse();
+        assertThat(gathering.add(pending())).isFalse();
         loop.runUntil(10_000 * US);
         assertThat(taken).isEmpty();
     }

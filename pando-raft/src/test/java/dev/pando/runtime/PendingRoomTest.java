@@ -50,24 +50,24 @@ final class PendingRoomTest {
         }
 
         @Override
-        public void claim(List<PendingCommand<?>> committed) {
+        public void claim(List<Claim> committed) {
             throw new UnsupportedOperationException();
         }
     }
 
     private PendingPayload pending(int bytes) {
         assertThat(room.take(bytes)).isTrue();
-        PendingPayload append = new PendingPayload(new byte[1]);
-        append.outcome().holds(room, bytes);
+        PendingPayload append = new PendingPayload(room, new byte[1]);
+        append.holds(bytes);
         return append;
     }
 
     @Test
     void howeverAnAppendEndsAndHoweverOftenItGivesBackWhatItHeldOnce() {
         Map<String, Consumer<PendingPayload>> ends = Map.of(
-                "committed", append -> append.outcome().complete(WHERE),
+                "committed", append -> append.complete(WHERE),
                 "failed", append -> append.fail(new ClosedException("closed")),
-                "cancelled by its caller", append -> append.outcome().cancel(true));
+                "cancelled by its caller", append -> append.cancel(true));
         pending(10); // goes on
         ends.forEach((first, end) -> ends.forEach((second, endAgain) -> {
             PendingPayload append = pending(50);
@@ -82,15 +82,15 @@ final class PendingRoomTest {
     @Test
     void whoAppendsAgainAsSoonAsOneHasEndedFindsItsRoom() {
         PendingPayload append = pending(ROOM_BYTES);
-        CompletableFuture<Boolean> next = append.outcome().thenApply(where -> room.take(ROOM_BYTES));
-        append.outcome().complete(WHERE);
+        CompletableFuture<Boolean> next = append.thenApply(where -> room.take(ROOM_BYTES));
+        append.complete(WHERE);
         assertThat(next).isCompletedWithValue(true);
     }
 
     @Test
     void whatFollowsOnAnAppendHoldsNothing() {
         PendingPayload append = pending(50);
-        assertThat(append.outcome().thenApply(Appended::index).cancel(true)).isTrue();
+        assertThat(append.thenApply(Appended::index).cancel(true)).isTrue();
         assertThat(room.pendingBytes()).isEqualTo(50);
     }
 
@@ -99,9 +99,8 @@ final class PendingRoomTest {
         PendingPayload cancelled = pending(20);
         PendingPayload completed = pending(30);
         session.add(List.of(cancelled, completed));
-        cancelled.outcome().cancel(true);
-        assertThat(completed.outcome().completeAsync(() -> WHERE, Runnable::run))
-                .isCompleted();
+        cancelled.cancel(true);
+        assertThat(completed.completeAsync(() -> WHERE, Runnable::run)).isCompleted();
         session.tick();
         assertThat(session.isIdle()).isTrue();
         assertThat(room.pendingBytes()).isZero();
@@ -120,12 +119,31 @@ final class PendingRoomTest {
 
         session.close(new ClosedException("The member is closed."));
         assertThatExceptionOfType(CompletionException.class)
-                .isThrownBy(sent.outcome()::join)
+                .isThrownBy(sent::join)
                 .withCauseInstanceOf(OutcomeUnknownException.class);
         assertThatExceptionOfType(CompletionException.class)
-                .isThrownBy(unsent.outcome()::join)
+                .isThrownBy(unsent::join)
                 .withCauseInstanceOf(NotDoneException.class);
         assertThat(room.pendingBytes()).isZero();
+    }
+
+    /** Callers keep futures by the million. */
+    @Test
+    void howeverAnAppendEndsItsFutureKeepsNoPayload() {
+        PendingPayload committed = pending(1);
+        PendingPayload cancelled = pending(1);
+        PendingPayload lost = pending(1);
+        cancelled.cancel(true);
+        session.add(List.of(committed, cancelled, lost));
+        session.applied(
+                List.of(LogEntry.encode(0, 1, 1, 0, new Proposal(EntryKind.SESSION, SESSION, 0, 0, new byte[0]))));
+        session.applied(List.of(LogEntry.encode(0, 2, 1, 0, new Proposal(EntryKind.DATA, SESSION, 1, 0, new byte[1]))));
+        assertThat(lost.payload()).as("may have to be sent again").hasSize(1);
+
+        session.close(new ClosedException("The member is closed."));
+
+        assertThat(committed).isCompletedWithValue(new Appended(2, 1));
+        assertThat(List.of(committed, cancelled, lost)).allMatch(append -> append.payload().length == 0);
     }
 
     @Test
@@ -133,7 +151,7 @@ final class PendingRoomTest {
         PendingPayload large = pending(3 * ROOM_BYTES);
         assertThat(room.take(1)).isFalse();
         assertThat(room.await(1, System.nanoTime())).isFalse();
-        large.outcome().complete(WHERE);
+        large.complete(WHERE);
         assertThat(room.take(ROOM_BYTES)).isTrue();
     }
 
@@ -141,7 +159,7 @@ final class PendingRoomTest {
     void whoWaitsForRoomIsWokenWhenAnAppendEnds() throws Exception {
         PendingPayload append = pending(ROOM_BYTES);
         FutureTask<Boolean> waiting = waitingForRoom();
-        append.outcome().cancel(true);
+        append.cancel(true);
         assertThat(waiting.get(10, TimeUnit.SECONDS)).isTrue();
     }
 

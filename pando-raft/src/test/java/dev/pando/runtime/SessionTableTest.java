@@ -3,7 +3,9 @@ package dev.pando.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.Configuration;
@@ -35,7 +37,7 @@ final class SessionTableTest {
 
     private LogEntry apply(Proposal proposal) {
         LogEntry entry = LogEntry.encode(0, ++lastIndex, 7, timeMs, proposal);
-        table.apply(entry);
+        table.apply(EntryRun.of(entry));
         return entry;
     }
 
@@ -62,6 +64,23 @@ final class SessionTableTest {
         data(5, 2);
         assertThat(session(5).lastSequence()).isEqualTo(2);
         assertThat(session(5).find(1, 2)).containsExactly(new Session.Run(1, 2, 2, 7));
+    }
+
+    /** Members get the same entries in different runs. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 100, 255, 256})
+    void whatIsRememberedDoesNotDependOnWhichEntriesCameTogether(int together) {
+        open(5, null);
+        SessionTable inRuns = table.copy();
+        for (long sequence = 1; sequence < 3 * Session.WINDOW; sequence += together) {
+            Proposal proposal = new Proposal(EntryKind.DATA, 5, sequence, 0, List.of(new byte[together][1]));
+            List<LogEntry> entries = LogEntry.encodeAll(0, sequence + 1, 7, timeMs, proposal);
+
+            entries.forEach(entry -> table.apply(EntryRun.of(entry)));
+            inRuns.apply(Entries.runsOf(entries)[0]);
+
+            assertThat(session(inRuns, 5)).usingRecursiveComparison().isEqualTo(session(5));
+        }
     }
 
     @Test

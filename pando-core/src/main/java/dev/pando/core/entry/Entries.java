@@ -6,95 +6,216 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.RandomAccess;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Entries that travel together, as a list that knows their bytes. Immutable.
  *
- * <p>Each member goes through them a dozen times on their way to its disk and its machines. The JDK's views of lists share their iterators with
- * the whole program, so that each step is several calls that no compiler can inline; a part of this list is one of the same class.
+ * <p>It holds {@linkplain EntryRun runs}, and makes an object for an entry only when that is asked for. Each member goes through entries a dozen
+ * times on their way to its disk and its machines: whoever does that for all of them takes {@link #runsOf}.
  */
-public final class Entries extends AbstractList<LogEntry> implements RandomAccess {
+public final class Entries extends AbstractList<LogEntry> {
     /** No entry. */
-    public static final Entries NONE = wrap(new LogEntry[0]);
+    public static final Entries NONE = wrap();
 
-    private final LogEntry[] entries;
-    private final int from;
-    private final int to;
+    private final EntryRun[] runs;
+
+    /** For each run but the first, how many entries are before it; null where there is no second. */
+    private final int @Nullable [] starts;
+
+    private final int size;
     private final long bytes;
 
-    private Entries(LogEntry[] entries, int from, int to) {
-        this.entries = entries;
-        this.from = from;
-        this.to = to;
+    private Entries(EntryRun[] runs) {
+        this.runs = runs;
+        this.starts = runs.length > 1 ? new int[runs.length - 1] : null;
+        int count = 0;
         long sum = 0;
-        for (int i = from; i < to; i++) {
-            sum += entries[i].length();
+        for (int i = 0; i < runs.length; i++) {
+            if (starts != null && i > 0) {
+                starts[i - 1] = count;
+            }
+            count += runs[i].size();
+            sum += runs[i].bytes();
         }
+        this.size = count;
         this.bytes = sum;
     }
 
-    /** @param entries not copied: must not change afterwards */
-    public static Entries wrap(LogEntry[] entries) {
-        return new Entries(entries, 0, entries.length);
+    /** @param runs not copied: must not change afterwards */
+    public static Entries wrap(EntryRun... runs) {
+        return new Entries(runs);
     }
 
     /** The list itself where it is of this class, otherwise a copy. */
     public static Entries of(List<LogEntry> entries) {
-        return entries instanceof Entries same ? same : wrap(entries.toArray(new LogEntry[0]));
+        if (entries instanceof Entries same) {
+            return same;
+        }
+        if (entries.isEmpty()) {
+            return NONE;
+        }
+        Builder builder = new Builder();
+        entries.forEach(builder::add);
+        return builder.build();
+    }
+
+    /** All of the entries, in their order. Not a copy: must not be changed. */
+    public static EntryRun[] runsOf(List<LogEntry> entries) {
+        return of(entries).runs;
     }
 
     /** Of all records together, headers included. */
     public static long bytesOf(List<LogEntry> entries) {
-        return entries.isEmpty() ? 0 : of(entries).bytes;
+        return of(entries).bytes;
     }
 
     @Override
     public int size() {
-        return to - from;
+        return size;
     }
 
     @Override
-    public LogEntry get(int position) {
-        return entries[from + Objects.checkIndex(position, size())];
+    public LogEntry get(int number) {
+        int run = runWith(Objects.checkIndex(number, size));
+        return runs[run].entryAt(runs[run].bytesOf(number - start(run)));
     }
 
     @Override
-    public Entries subList(int first, int end) {
-        Objects.checkFromToIndex(first, end, size());
-        return end - first == size() ? this : new Entries(entries, from + first, from + end);
-    }
-
-    @Override
-    public Object[] toArray() {
-        return Arrays.copyOfRange(entries, from, to, Object[].class);
-    }
-
-    @Override
-    public void forEach(Consumer<? super LogEntry> action) {
-        for (int i = from; i < to; i++) {
-            action.accept(entries[i]);
+    public Entries subList(int from, int to) {
+        Objects.checkFromToIndex(from, to, size);
+        if (from == to || to - from == size) {
+            return from == to ? NONE : this;
         }
+        int first = runWith(from);
+        EntryRun[] parts = new EntryRun[runWith(to - 1) - first + 1];
+        for (int i = 0; i < parts.length; i++) {
+            EntryRun run = runs[first + i];
+            int start = start(first + i);
+            parts[i] = run.part(Math.max(0, from - start), Math.min(run.size(), to - start));
+        }
+        return wrap(parts);
+    }
+
+    private int runWith(int number) {
+        int found = starts == null ? -1 : Arrays.binarySearch(starts, number);
+        return found >= 0 ? found + 1 : -found - 1;
+    }
+
+    private int start(int run) {
+        return starts == null || run == 0 ? 0 : starts[run - 1];
     }
 
     @Override
     public Iterator<LogEntry> iterator() {
         return new Iterator<>() {
-            private int next = from;
+            private int run;
+            private int position;
 
             @Override
             public boolean hasNext() {
-                return next < to;
+                return run < runs.length;
             }
 
             @Override
             public LogEntry next() {
-                if (next == to) {
+                if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
-                return entries[next++];
+                LogEntry entry = runs[run].entryAt(position);
+                position += entry.length();
+                if (position == runs[run].bytes()) {
+                    run++;
+                    position = 0;
+                }
+                return entry;
             }
         };
+    }
+
+    /** Gathers entries, and finds the runs among them. For one thread. */
+    public static final class Builder {
+        private EntryRun[] runs = NONE.runs;
+        private int runCount;
+        private int size;
+
+        /** Of the run that may still grow; null if there is none. */
+        private @Nullable LogEntry first;
+
+        // Of that run: how many entries it has, and where in their array the last begins and ends.
+        private int runSize;
+        private int lastOffset;
+        private int end;
+
+        /** Has no entry yet. */
+        public Builder() {}
+
+        /** How many entries it has. */
+        public int size() {
+            return size;
+        }
+
+        public void add(LogEntry entry) {
+            add(entry.bytes(), entry.offset(), entry.length());
+        }
+
+        public void addAll(List<LogEntry> entries) {
+            endRun();
+            for (EntryRun run : runsOf(entries)) {
+                add(run);
+            }
+            size += entries.size();
+        }
+
+        /**
+         * Adds a record, which is read as by {@link LogEntry#decode}.
+         *
+         * @return its length
+         */
+        public int decode(long group, byte[] bytes, int offset, int limit) throws InvalidEntryException {
+            int length = LogEntry.verify(group, bytes, offset, limit);
+            add(bytes, offset, length);
+            return length;
+        }
+
+        /** A record that is known to be right. */
+        void add(byte[] bytes, int offset, int length) {
+            boolean isNext = first != null
+                    && bytes == first.bytes()
+                    && offset == end
+                    && runSize < EntryRun.MAX_SIZE
+                    && first.isInRunWith(offset, runSize);
+            if (!isNext) {
+                endRun();
+                first = new LogEntry(bytes, offset, length);
+            }
+            lastOffset = offset;
+            end = offset + length;
+            runSize++;
+            size++;
+        }
+
+        private void endRun() {
+            if (first != null) {
+                LogEntry last = runSize == 1 ? first : new LogEntry(first.bytes(), lastOffset, end - lastOffset);
+                add(new EntryRun(first, last, runSize));
+                first = null;
+                runSize = 0;
+            }
+        }
+
+        private void add(EntryRun run) {
+            if (runCount == runs.length) {
+                runs = Arrays.copyOf(runs, Math.max(2, 2 * runCount));
+            }
+            runs[runCount++] = run;
+        }
+
+        /** What it has by now; more may be added afterwards. */
+        public Entries build() {
+            endRun();
+            // An array that is full is never written to again.
+            return size == 0 ? NONE : wrap(runCount == runs.length ? runs : Arrays.copyOf(runs, runCount));
+        }
     }
 }

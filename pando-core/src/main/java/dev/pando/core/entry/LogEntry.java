@@ -38,6 +38,8 @@ public final class LogEntry {
     /** Of records in one array, unless there is only one in it. */
     private static final int MAX_SHARED_BYTES = 64 << 10;
 
+    private static final byte[] NOTHING = {};
+
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
@@ -56,10 +58,10 @@ public final class LogEntry {
     private final byte[] bytes;
     private final int offset;
 
-    /** As the record says: asked for more often than anything else, mostly for many entries in a row. */
+    /** As the record says. */
     private final int length;
 
-    private LogEntry(byte[] bytes, int offset, int length) {
+    LogEntry(byte[] bytes, int offset, int length) {
         this.bytes = bytes;
         this.offset = offset;
         this.length = length;
@@ -79,21 +81,30 @@ public final class LogEntry {
      */
     public static List<LogEntry> encodeAll(long group, long firstIndex, long term, long timeMs, Proposal proposal) {
         List<byte[]> payloads = proposal.payloads();
-        LogEntry[] entries = new LogEntry[payloads.size()];
-        byte[] shared = {};
+        Entries.Builder entries = new Entries.Builder();
+        byte[] shared = NOTHING;
         int used = 0;
         for (int i = 0; i < payloads.size(); i++) {
-            int length = HEADER_BYTES + payloads.get(i).length;
+            byte[] payload = payloads.get(i);
+            int length = HEADER_BYTES + payload.length;
             if (length > shared.length - used) {
                 shared = new byte[bytesTogether(payloads, i)];
                 used = 0;
             }
-            LogEntry entry = new LogEntry(shared, used, length);
-            entry.fill(group, firstIndex + i, term, timeMs, proposal, i);
-            entries[i] = entry;
+            INT.set(shared, used + LENGTH, length);
+            LONG.set(shared, used + INDEX, firstIndex + i);
+            LONG.set(shared, used + TERM, term);
+            LONG.set(shared, used + TIME, timeMs);
+            LONG.set(shared, used + SESSION, proposal.session());
+            LONG.set(shared, used + SEQUENCE, proposal.sequence(i));
+            shared[used + KIND] = (byte) proposal.kind().code();
+            SHORT.set(shared, used + MACHINE, (short) proposal.machine());
+            System.arraycopy(payload, 0, shared, used + HEADER_BYTES, payload.length);
+            INT.set(shared, used + CRC, crc(group, shared, used, length));
+            entries.add(shared, used, length);
             used += length;
         }
-        return Entries.wrap(entries);
+        return entries.build();
     }
 
     /** Of the records from {@code first} on that share an array: none has to be kept for long because of many others. */
@@ -109,20 +120,6 @@ public final class LogEntry {
         return bytes;
     }
 
-    private void fill(long group, long index, long term, long timeMs, Proposal proposal, int number) {
-        byte[] payload = proposal.payloads().get(number);
-        INT.set(bytes, offset + LENGTH, length);
-        LONG.set(bytes, offset + INDEX, index);
-        LONG.set(bytes, offset + TERM, term);
-        LONG.set(bytes, offset + TIME, timeMs);
-        LONG.set(bytes, offset + SESSION, proposal.session());
-        LONG.set(bytes, offset + SEQUENCE, proposal.sequence(number));
-        bytes[offset + KIND] = (byte) proposal.kind().code();
-        SHORT.set(bytes, offset + MACHINE, (short) proposal.machine());
-        System.arraycopy(payload, 0, bytes, offset + HEADER_BYTES, payload.length);
-        INT.set(bytes, offset + CRC, crc(group, bytes, offset, length));
-    }
-
     /**
      * Reads the record that begins at {@code offset}, without copying it: {@code bytes} must not change afterwards.
      *
@@ -131,10 +128,15 @@ public final class LogEntry {
      * @throws InvalidEntryException if what stands there is not a whole, undamaged record of this group
      */
     public static LogEntry decode(long group, byte[] bytes, int offset, int limit) throws InvalidEntryException {
+        return new LogEntry(bytes, offset, verify(group, bytes, offset, limit));
+    }
+
+    /** As {@link #decode}, but gives only the length of the record. */
+    static int verify(long group, byte[] bytes, int offset, int limit) throws InvalidEntryException {
         if (limit - offset < HEADER_BYTES) {
             throw new InvalidEntryException("The record is cut off within its header: " + (limit - offset) + " bytes.");
         }
-        int length = (int) INT.get(bytes, offset + LENGTH);
+        int length = lengthAt(bytes, offset);
         if (length < HEADER_BYTES || length > HEADER_BYTES + MAX_PAYLOAD_BYTES) {
             throw new InvalidEntryException("The record claims an impossible length of " + length + " bytes.");
         }
@@ -142,15 +144,14 @@ public final class LogEntry {
             throw new InvalidEntryException(
                     "The record is cut off: " + (limit - offset) + " of " + length + " bytes are there.");
         }
-        int stored = (int) INT.get(bytes, offset + CRC);
+        int stored = crcAt(bytes, offset);
         int computed = crc(group, bytes, offset, length);
         if (stored != computed) {
             throw new InvalidEntryException("The record's checksum is %08x, its content's is %08x: it is damaged, or of"
                             .formatted(stored, computed)
                     + " another group.");
         }
-        LogEntry entry = new LogEntry(bytes, offset, length);
-        if (entry.index() < 1 || entry.term() < 1) {
+        if (longAt(bytes, offset + INDEX) < 1 || longAt(bytes, offset + TERM) < 1) {
             throw new InvalidEntryException("The record has no index, or no term.");
         }
         if (bytes[offset + FLAGS] != 0) {
@@ -161,7 +162,32 @@ public final class LogEntry {
             throw new UnknownEntryException("The record is of kind " + bytes[offset + KIND]
                     + ", which this version does not know: a newer one wrote it.");
         }
-        return entry;
+        return length;
+    }
+
+    /** Of the record that begins there. */
+    static int lengthAt(byte[] bytes, int offset) {
+        return (int) INT.get(bytes, offset + LENGTH);
+    }
+
+    /** That the record carries which begins there. */
+    static int crcAt(byte[] bytes, int offset) {
+        return (int) INT.get(bytes, offset + CRC);
+    }
+
+    private static long longAt(byte[] bytes, int offset) {
+        return (long) LONG.get(bytes, offset);
+    }
+
+    /** Whether the record at {@code other}, in the same array, may come so many entries after this one in an {@link EntryRun}. */
+    boolean isInRunWith(int other, int distance) {
+        return bytes[offset + KIND] == EntryKind.DATA.code()
+                && (int) INT.get(bytes, other + KIND) == (int) INT.get(bytes, offset + KIND) // with flags and machine
+                && longAt(bytes, other + INDEX) == index() + distance
+                && longAt(bytes, other + TERM) == term()
+                && longAt(bytes, other + TIME) == timeMs()
+                && longAt(bytes, other + SESSION) == session()
+                && longAt(bytes, other + SEQUENCE) == (sequence() == 0 ? 0 : sequence() + distance);
     }
 
     private static int crc(long group, byte[] bytes, int offset, int length) {
@@ -180,30 +206,30 @@ public final class LogEntry {
 
     /** The checksum that the record carries; {@link #decode} has compared it with the content. */
     public int crc() {
-        return (int) INT.get(bytes, offset + CRC);
+        return crcAt(bytes, offset);
     }
 
     public long index() {
-        return (long) LONG.get(bytes, offset + INDEX);
+        return longAt(bytes, offset + INDEX);
     }
 
     public long term() {
-        return (long) LONG.get(bytes, offset + TERM);
+        return longAt(bytes, offset + TERM);
     }
 
     /** Replicated time in milliseconds. Never a wall clock. */
     public long timeMs() {
-        return (long) LONG.get(bytes, offset + TIME);
+        return longAt(bytes, offset + TIME);
     }
 
     /** 0 where the entry belongs to no session. */
     public long session() {
-        return (long) LONG.get(bytes, offset + SESSION);
+        return longAt(bytes, offset + SESSION);
     }
 
     /** From 1 within a session; 0 where there is none. */
     public long sequence() {
-        return (long) LONG.get(bytes, offset + SEQUENCE);
+        return longAt(bytes, offset + SEQUENCE);
     }
 
     public EntryKind kind() {

@@ -10,25 +10,30 @@ import java.nio.ByteOrder;
 public final class PayloadView {
     private static final byte[] NOTHING = {};
 
+    /** Never given out. */
+    private static final ByteBuffer NO_BUFFER = ByteBuffer.wrap(NOTHING);
+
     private byte[] bytes = NOTHING;
-    private ByteBuffer buffer = ByteBuffer.wrap(NOTHING);
+    private ByteBuffer buffer = NO_BUFFER;
 
     /** Shows nothing yet. */
     public PayloadView() {}
 
-    /** Read-only, from its position to its limit; shows the next payload after the next call. */
-    public ByteBuffer of(LogEntry entry) {
-        if (entry.bytes() != bytes) {
-            bytes = entry.bytes();
+    /** Of the entry at a position of a run. Read-only, from its position to its limit; shows the next payload after the next call. */
+    public ByteBuffer of(EntryRun run, int position) {
+        if (run.first().bytes() != bytes) {
+            bytes = run.first().bytes();
             buffer = ByteBuffer.wrap(bytes).asReadOnlyBuffer();
         }
-        int from = entry.offset() + LogEntry.HEADER_BYTES;
-        return buffer.limit(from + entry.payloadLength()).position(from).order(ByteOrder.BIG_ENDIAN);
+        int offset = run.first().offset() + position;
+        return buffer.limit(offset + run.lengthAt(position))
+                .position(offset + LogEntry.HEADER_BYTES)
+                .order(ByteOrder.BIG_ENDIAN);
     }
 
     /** Holds on to no entry any more. */
     public void clear() {
         bytes = NOTHING;
-        buffer = ByteBuffer.wrap(NOTHING);
+        buffer = NO_BUFFER;
     }
 }

@@ -208,20 +208,22 @@ class LogEntryTest {
     @Test
     void oneBufferShowsAllPayloads() {
         List<byte[]> payloads = List.of(new byte[] {1, 2}, new byte[0], new byte[] {3});
-        List<LogEntry> entries = LogEntry.encodeAll(GROUP, 1, 1, 0, Proposal.data(payloads.toArray(new byte[0][])));
+        EntryRun run =
+                Entries.runsOf(LogEntry.encodeAll(GROUP, 1, 1, 0, Proposal.data(payloads.toArray(new byte[0][]))))[0];
         LogEntry another = LogEntry.encode(GROUP, 4, 1, 0, HELLO);
         PayloadView view = new PayloadView();
 
-        ByteBuffer first = view.of(entries.get(0));
+        ByteBuffer first = view.of(run, 0);
         assertThat(first).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2}));
         assertThat(first.isReadOnly()).isTrue();
         first.order(ByteOrder.LITTLE_ENDIAN).get();
-        assertThat(view.of(entries.get(1))).isSameAs(first).isEqualTo(ByteBuffer.allocate(0));
-        assertThat(view.of(entries.get(2))).isSameAs(first).isEqualTo(ByteBuffer.wrap(new byte[] {3}));
+        assertThat(view.of(run, run.bytesOf(1))).isSameAs(first).isEqualTo(ByteBuffer.allocate(0));
+        assertThat(view.of(run, run.bytesOf(2))).isSameAs(first).isEqualTo(ByteBuffer.wrap(new byte[] {3}));
         assertThat(first.order()).isEqualTo(ByteOrder.BIG_ENDIAN);
-        assertThat(view.of(another)).isEqualTo(ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8)));
+        assertThat(view.of(EntryRun.of(another), 0))
+                .isEqualTo(ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8)));
         view.clear();
-        assertThat(view.of(entries.get(0))).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2}));
+        assertThat(view.of(run, 0)).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2}));
     }
 
     @Test

@@ -5,8 +5,8 @@ import dev.pando.core.Ready;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ record BatchPlan(
     static BatchPlan of(List<Ready.Persist> batch, LogEnd end, long term, long commitIndex, LongUnaryOperator termAt) {
         Sum sum = new Sum(end, term, commitIndex, termAt);
         batch.forEach(sum::add);
-        return new BatchPlan(sum.hardState, sum.restart, sum.cutFrom, Entries.of(sum.entries), sum.commitIndex);
+        return new BatchPlan(sum.hardState, sum.restart, sum.cutFrom, sum.entries.build(), sum.commitIndex);
     }
 
     boolean changesLog() {
@@ -63,11 +63,7 @@ record BatchPlan(
         private long cutFrom;
         private long lastIndex;
         private long lastTerm; // 0 right after a cut: not known here, and compared when the entry was proposed
-        private List<LogEntry> entries = List.of();
-
-        /** Whether {@link #entries} may be added to: mostly they are those of a single step. */
-        private boolean areOwn;
-
+        private Entries.Builder entries = new Entries.Builder();
         private long commitIndex;
 
         Sum(LogEnd durable, long term, long commitIndex, LongUnaryOperator termAt) {
@@ -109,7 +105,7 @@ record BatchPlan(
             }
             restart = point;
             cutFrom = 0;
-            entries = List.of();
+            entries = new Entries.Builder();
             lastIndex = point.index();
             lastTerm = point.term();
             commitIndex = point.index();
@@ -122,7 +118,7 @@ record BatchPlan(
             long pending = point.index() - firstPending();
             long found = pending < 0
                     ? termAt.applyAsLong(point.index())
-                    : entries.get((int) pending).term();
+                    : entries.build().get((int) pending).term();
             return found == point.term();
         }
 
@@ -132,11 +128,11 @@ record BatchPlan(
                         + " on are to be cut, but they are committed up to " + commitIndex + ".");
             }
             long kept = from - 1 - firstPending() + 1;
+            List<LogEntry> before = entries.build();
+            entries = new Entries.Builder();
             if (kept >= 0) {
-                entries = new ArrayList<>(entries.subList(0, (int) kept));
-                areOwn = true;
+                entries.addAll(before.subList(0, (int) kept));
             } else { // never after a restart, where all that follows is pending
-                entries = List.of();
                 cutFrom = from;
             }
             lastIndex = from - 1;
@@ -152,22 +148,14 @@ record BatchPlan(
         }
 
         private void append(List<LogEntry> more) {
-            for (LogEntry entry : more) {
-                follow(entry);
-            }
-            if (entries.isEmpty()) {
-                entries = more;
-                areOwn = false;
-                return;
-            }
-            if (!areOwn) {
-                entries = new ArrayList<>(entries);
-                areOwn = true;
+            for (EntryRun run : Entries.runsOf(more)) {
+                follow(run);
             }
             entries.addAll(more);
         }
 
-        private void follow(LogEntry entry) {
+        private void follow(EntryRun run) {
+            LogEntry entry = run.first();
             if (entry.index() != lastIndex + 1) {
                 throw new IllegalArgumentException("Entry " + entry.index() + " doesn't follow on " + lastIndex + ".");
             }
@@ -176,7 +164,7 @@ record BatchPlan(
                         + ", which must be no lower than the entry before it (" + lastTerm
                         + ") and no higher than the durable term (" + term + ").");
             }
-            lastIndex = entry.index();
+            lastIndex = run.last().index();
             lastTerm = entry.term();
         }
     }

@@ -41,13 +41,14 @@ record Frame(FrameHeader header, int crc, long offset, SegmentKey key, ByteBuffe
         byte[] records = new byte[skip(begin, first, end) - begin];
         skip(begin + records.length, end, header.count()); // the rest of the directory has to fit, too
         window.get(at + begin, records);
-        LogEntry[] entries = new LogEntry[end - first];
+        Entries.Builder entries = new Entries.Builder();
         int used = 0;
-        for (int i = 0; i < entries.length; i++) {
-            entries[i] = entry(first + i, begin + used, records, used);
-            used += entries[i].length();
+        for (int i = first; i < end; i++) {
+            LogEntry entry = entry(i, begin + used, records, used);
+            entries.add(entry);
+            used += entry.length();
         }
-        return Entries.wrap(entries);
+        return entries.build();
     }
 
     /** Where the records from one to before another end in the frame, if they begin at a position. */

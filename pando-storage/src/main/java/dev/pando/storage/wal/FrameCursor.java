@@ -120,9 +120,16 @@ final class FrameCursor {
                 ? window.compact()
                 : ByteBuffer.allocate(length).put(window);
         target.limit((int) Math.min(target.capacity(), limit - position));
-        file.read(target, position + target.position());
-        target.flip();
         window = target;
         windowStart = position;
+        int kept = target.position();
+        try {
+            file.read(target, position + kept);
+        } catch (IOException e) {
+            target.position(kept);
+            throw e;
+        } finally {
+            target.flip();
+        }
     }
 }

@@ -1,7 +1,10 @@
 package dev.pando.storage.wal;
 
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,8 +136,12 @@ record FrameHeader(
         return frame.getInt(at + headLength(entry) + Integer.BYTES);
     }
 
-    static void putDirectoryEntry(ByteBuffer out, LogEntry entry) {
-        out.putInt(entry.length()).putInt(entry.crc());
+    static void putDirectory(ByteBuffer out, List<LogEntry> entries) {
+        for (EntryRun run : Entries.runsOf(entries)) {
+            for (int at = 0; at < run.bytes(); at += run.lengthAt(at)) {
+                out.putInt(run.lengthAt(at)).putInt(run.crcAt(at));
+            }
+        }
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.pando.storage.wal;
 
 import dev.pando.core.entry.Entries;
-import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
 import java.io.IOException;
@@ -104,9 +104,11 @@ final class FrameWriter {
         append(type, List.of(), context, context.before());
     }
 
-    /** Adds a frame of entries of one term. */
-    void append(List<LogEntry> entries, Context context) throws IOException {
-        append(FrameType.ENTRIES, entries, context, SegmentScan.endOf(entries.get(entries.size() - 1)));
+    /** Adds a frame of entries of one term; returns where the log ends then. */
+    LogEnd append(List<LogEntry> entries, Context context) throws IOException {
+        LogEnd after = SegmentScan.endOf(entries.get(entries.size() - 1));
+        append(FrameType.ENTRIES, entries, context, after);
+        return after;
     }
 
     private void append(FrameType type, List<LogEntry> entries, Context context, LogEnd after) throws IOException {
@@ -125,53 +127,33 @@ final class FrameWriter {
                 context.voteVersion());
         long offset = position();
         putHead(header, entries, offset);
-        for (LogEntry entry : entries) {
-            put(entry);
+        for (EntryRun run : Entries.runsOf(entries)) {
+            put(run);
         }
         putPadding((int) (header.alignedLength() - length));
-        unsynced.add(new Unsynced(header, offset, after, configurationsIn(entries)));
+        unsynced.add(new Unsynced(header, offset, after, SegmentScan.configurationsIn(entries)));
     }
 
     private void putHead(FrameHeader header, List<LogEntry> entries, long offset) throws IOException {
         makeRoom(header.headLength());
         int at = buffer.position();
         buffer.position(at + FrameHeader.BYTES);
-        for (LogEntry entry : entries) {
-            FrameHeader.putDirectoryEntry(buffer, entry);
-        }
+        FrameHeader.putDirectory(buffer, entries);
         lastCrc = header.encode(buffer, at, segment.header().key(), offset);
     }
 
-    private void put(LogEntry entry) throws IOException {
-        makeRoom(entry.length());
-        if (entry.length() <= buffer.remaining()) {
-            entry.writeTo(buffer);
-            return;
-        }
-        ByteBuffer rest = entry.record();
-        while (rest.hasRemaining()) {
-            if (!buffer.hasRemaining()) {
-                flush();
-            }
-            int piece = Math.min(rest.remaining(), buffer.remaining());
-            buffer.put(rest.slice(rest.position(), piece));
-            rest.position(rest.position() + piece);
+    private void put(EntryRun run) throws IOException {
+        makeRoom(run.bytes());
+        int copied = run.writeTo(buffer, 0);
+        while (copied < run.bytes()) {
+            flush();
+            copied += run.writeTo(buffer, copied);
         }
     }
 
     private void putPadding(int bytes) throws IOException {
         makeRoom(bytes);
         buffer.put(ZEROS, 0, bytes);
-    }
-
-    private static List<Long> configurationsIn(List<LogEntry> entries) {
-        List<Long> indexes = new ArrayList<>(0);
-        for (LogEntry entry : entries) {
-            if (entry.kind() == EntryKind.CONFIG) {
-                indexes.add(entry.index());
-            }
-        }
-        return indexes;
     }
 
     /** Makes room for so many bytes: grows the buffer, as far as it may grow, and then empties it. */

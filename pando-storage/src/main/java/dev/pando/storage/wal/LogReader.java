@@ -1,6 +1,7 @@
 package dev.pando.storage.wal;
 
 import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
@@ -34,24 +35,32 @@ final class LogReader {
 
     /** As {@link dev.pando.storage.LogStore#read} says. */
     List<LogEntry> read(long from, long to, int maxBytes) throws IOException {
-        List<LogEntry> found = new ArrayList<>();
-        long next = from;
-        long bytes = 0;
-        while (next <= to) {
-            List<LogEntry> more = readSpan(next, to);
+        Entries.Builder found = new Entries.Builder();
+        long room = maxBytes;
+        while (from + found.size() <= to) {
+            List<LogEntry> more = readSpan(from + found.size(), to);
             if (more.isEmpty()) {
                 break;
             }
-            for (LogEntry entry : more) {
-                bytes += entry.length();
-                if (bytes > maxBytes && !found.isEmpty()) {
-                    return Entries.of(found);
-                }
-                found.add(entry);
+            if (Entries.bytesOf(more) > room) {
+                found.addAll(more.subList(0, Math.max(sizeWithin(more, room), found.size() == 0 ? 1 : 0)));
+                break;
             }
-            next += more.size();
+            found.addAll(more);
+            room -= Entries.bytesOf(more);
         }
-        return Entries.of(found);
+        return found.build();
+    }
+
+    /** How many from the first on have no more than so many bytes together. */
+    private static int sizeWithin(List<LogEntry> entries, long maxBytes) {
+        int size = 0;
+        long room = maxBytes;
+        for (EntryRun run : Entries.runsOf(entries)) {
+            size += run.sizeWithin(room);
+            room -= run.bytes();
+        }
+        return size;
     }
 
     /** As {@link dev.pando.storage.LogStore#readOnce} says. */
@@ -75,7 +84,7 @@ final class LogReader {
     private List<LogEntry> readSpans(Segment segment, long from, long to, List<SegmentIndex.Span> spans)
             throws IOException {
         SegmentIndex.Span last = spans.get(spans.size() - 1);
-        List<LogEntry> found = new ArrayList<>((int) (last.limitIndex() - from));
+        Entries.Builder found = new Entries.Builder();
         try (SegmentFile file = SegmentFile.toCheck(disk, segment.path())) {
             FrameCursor cursor = new FrameCursor(
                     file, segment.key(), spans.get(0).offset(), last.endOffset(), UNCACHED_WINDOW_BYTES);
@@ -87,7 +96,7 @@ final class LogReader {
                 }
             }
         }
-        return Entries.of(found);
+        return found.build();
     }
 
     /** Those with these entries, as many as so many bytes of the file hold; none of a segment that is known to be damaged. */
@@ -156,8 +165,10 @@ final class LogReader {
     private List<LogEntry> ofTheLog(List<LogEntry> found, Segment segment, SegmentIndex.Span span)
             throws CorruptLogException {
         int count = 0;
-        while (count < found.size()
-                && found.get(count).term() == terms.termAt(found.get(count).index())) {
+        for (LogEntry entry : found) {
+            if (entry.term() != terms.termAt(entry.index())) {
+                break;
+            }
             count++;
         }
         if (count == 0) {
@@ -181,21 +192,22 @@ final class LogReader {
     private static List<LogEntry> readFrames(FrameCursor cursor, Path path, SegmentIndex.Span span, long from, long to)
             throws IOException {
         long last = Math.min(to, span.limitIndex() - 1);
-        List<LogEntry> found = new ArrayList<>();
+        Entries.Builder found = new Entries.Builder();
         try {
             while (from + found.size() <= last && cursor.position() < span.endOffset()) {
                 found.addAll(cursor.next().entries(from + found.size(), last));
             }
         } catch (BadFrameException e) {
-            if (found.isEmpty()) {
+            if (found.size() == 0) {
                 throw new CorruptLogException(path, e.offset(), e.index() > 0 ? e.index() : from, e.what());
             }
-            return found; // whoever reads on from there is told
+            return found.build(); // whoever reads on from there is told
         }
-        if (found.isEmpty() || found.get(0).index() != from) {
+        List<LogEntry> entries = found.build();
+        if (entries.isEmpty() || entries.get(0).index() != from) {
             throw new CorruptLogException(path, span.offset(), from, "the entry is not where it should be.");
         }
-        return found;
+        return entries;
     }
 
     /** An entry that the log has. */

@@ -2,7 +2,9 @@ package dev.pando.storage.wal;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.TermRun;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
@@ -233,9 +235,9 @@ final class LogWriter {
             LogEntry configuration = SegmentHeader.configurationOf(batch.restart(), group());
             bytes = Math.max(bytes, SegmentHeader.lengthWith(configuration));
         }
-        for (LogEntry entry : batch.entries()) {
-            if (entry.kind() == EntryKind.CONFIG) {
-                bytes = Math.max(bytes, SegmentHeader.lengthWith(entry));
+        for (EntryRun run : Entries.runsOf(batch.entries())) {
+            if (run.first().kind() == EntryKind.CONFIG) {
+                bytes = Math.max(bytes, SegmentHeader.lengthWith(run.first()));
             }
         }
         return bytes;
@@ -269,14 +271,13 @@ final class LogWriter {
 
     private void append(List<LogEntry> entries, long voteVersion) throws IOException {
         LogEntry first = entries.get(0);
-        frames.append(entries, context(first.index(), voteVersion));
+        end = frames.append(entries, context(first.index(), voteVersion));
         runs.append(first.index(), first.term());
-        for (LogEntry entry : entries) {
-            if (entry.kind() == EntryKind.CONFIG) {
-                configurations.put(entry.index(), entry);
+        for (EntryRun run : Entries.runsOf(entries)) {
+            if (run.first().kind() == EntryKind.CONFIG) {
+                configurations.put(run.first().index(), run.first());
             }
         }
-        end = SegmentScan.endOf(entries.get(entries.size() - 1));
     }
 
     private FrameWriter.Context context(long firstIndex, long voteVersion) {

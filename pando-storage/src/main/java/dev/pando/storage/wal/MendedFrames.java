@@ -144,7 +144,7 @@ final class MendedFrames {
                 0,
                 0);
         out.position(at + FrameHeader.BYTES);
-        entries.forEach(entry -> FrameHeader.putDirectoryEntry(out, entry));
+        FrameHeader.putDirectory(out, entries);
         header.encode(out, at, key, hole.offset() + at);
         entries.forEach(entry -> entry.writeTo(out));
         out.position(at + (int) header.alignedLength());

@@ -1,6 +1,7 @@
 package dev.pando.storage.wal;
 
-import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,6 +49,16 @@ final class Placement {
 
     private long limit;
 
+    /** How many entries of the batch are in frames that are ended, and how many with those of the frame at hand. */
+    private int framed;
+
+    private int placed;
+
+    /** Of the frame at hand. */
+    private long frameBytes = BARE_FRAME_BYTES;
+
+    private long term;
+
     private Placement(BatchPlan batch, int segmentBytes, int headerBytes) {
         this.batch = batch;
         this.segmentBytes = segmentBytes;
@@ -80,11 +91,11 @@ final class Placement {
 
     /** What a batch can take in one segment, and the reserve. */
     static long mostBytesOf(BatchPlan batch, int segmentBytes) {
-        long bytes = BARE_FRAME_BYTES + reserveBytes(segmentBytes);
-        for (LogEntry entry : batch.entries()) {
-            bytes += FrameHeader.align(FrameHeader.BYTES + bytesOf(entry)); // in a frame of its own
-        }
-        return bytes;
+        long inFrameOfItsOwn = FrameHeader.headLength(1) + FrameHeader.ALIGNMENT - 1L;
+        return BARE_FRAME_BYTES
+                + reserveBytes(segmentBytes)
+                + Entries.bytesOf(batch.entries())
+                + inFrameOfItsOwn * batch.entries().size();
     }
 
     /** How large the new segments must be that these steps begin, in order. */
@@ -111,21 +122,40 @@ final class Placement {
         } else if (batch.cutFrom() > 0) {
             placeCut(room);
         }
-        List<LogEntry> entries = batch.entries();
-        int from = 0;
-        while (from < entries.size()) {
-            int to = from;
-            long length = FrameHeader.BYTES;
-            while (to < entries.size() && fits(entries, from, to, length)) {
-                length += bytesOf(entries.get(to++));
+        for (EntryRun run : Entries.runsOf(batch.entries())) {
+            if (run.first().term() != term) {
+                endFrame();
+                term = run.first().term();
             }
-            if (to == from) {
-                roll(entries.get(from).index(), bytesOf(entries.get(from)));
-            } else {
-                steps.add(new Append(from, to));
-                position += FrameHeader.align(length);
-                from = to;
+            long index = run.first().index();
+            for (int at = 0; at < run.bytes(); at += run.lengthAt(at)) {
+                placeEntry(index++, FrameHeader.DIRECTORY_ENTRY_BYTES + run.lengthAt(at));
             }
+        }
+        endFrame();
+    }
+
+    private void placeEntry(long index, int bytes) {
+        if (frameBytes + bytes > FrameHeader.MAX_SHARED_BYTES || !hasRoomFor(bytes)) {
+            endFrame();
+            if (!hasRoomFor(bytes)) {
+                roll(index, bytes);
+            }
+        }
+        frameBytes += bytes;
+        placed++;
+    }
+
+    private boolean hasRoomFor(int bytes) {
+        return position + FrameHeader.align(frameBytes + bytes) <= limit;
+    }
+
+    private void endFrame() {
+        if (placed > framed) {
+            steps.add(new Append(framed, placed));
+            position += FrameHeader.align(frameBytes);
+            framed = placed;
+            frameBytes = BARE_FRAME_BYTES;
         }
     }
 
@@ -137,13 +167,6 @@ final class Placement {
         } else {
             roll(batch.cutFrom(), 0);
         }
-    }
-
-    private boolean fits(List<LogEntry> entries, int from, int to, long length) {
-        long longer = length + bytesOf(entries.get(to));
-        boolean mayShare = longer <= FrameHeader.MAX_SHARED_BYTES
-                && entries.get(to).term() == entries.get(from).term();
-        return (to == from || mayShare) && position + FrameHeader.align(longer) <= limit;
     }
 
     private void roll(long firstIndex, long entryBytes) {
@@ -158,9 +181,5 @@ final class Placement {
         position = headerBytes;
         limit = Math.max(aligned, segmentBytes) - reserveBytes(segmentBytes);
         return aligned;
-    }
-
-    private static int bytesOf(LogEntry entry) {
-        return FrameHeader.DIRECTORY_ENTRY_BYTES + entry.length();
     }
 }

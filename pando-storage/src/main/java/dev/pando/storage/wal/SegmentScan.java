@@ -1,6 +1,8 @@
 package dev.pando.storage.wal;
 
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
 import dev.pando.storage.UnknownFormatException;
@@ -232,10 +234,13 @@ final class SegmentScan {
     }
 
     static List<Long> configurationsIn(List<LogEntry> entries) {
-        return entries.stream()
-                .filter(entry -> entry.kind() == EntryKind.CONFIG)
-                .map(LogEntry::index)
-                .toList();
+        List<Long> indexes = new ArrayList<>();
+        for (EntryRun run : Entries.runsOf(entries)) {
+            if (run.first().kind() == EntryKind.CONFIG) {
+                indexes.add(run.first().index());
+            }
+        }
+        return indexes.isEmpty() ? List.of() : indexes;
     }
 
     static LogEnd endOf(LogEntry entry) {

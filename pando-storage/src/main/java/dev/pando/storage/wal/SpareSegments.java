@@ -146,16 +146,19 @@ final class SpareSegments implements AutoCloseable {
             failed = e;
         } catch (RuntimeException | Error e) {
             failed = new IOException("The next segment could not be prepared: " + e, e);
+        } finally {
+            prepared(spare, failed); // whatever happens: closing waits for it
         }
-        synchronized (this) {
-            preparing = false;
-            filling = false;
-            failure = closed ? null : failed;
-            if (spare != null && !closed) {
-                ready.add(spare);
-            }
-            notifyAll();
+    }
+
+    private synchronized void prepared(@Nullable Spare spare, @Nullable IOException failed) {
+        preparing = false;
+        filling = false;
+        failure = closed ? null : failed;
+        if (spare != null && !closed) {
+            ready.add(spare);
         }
+        notifyAll();
     }
 
     /** The log is in a hurry no more: one that is filled takes its place. */

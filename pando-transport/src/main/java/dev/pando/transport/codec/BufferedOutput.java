@@ -1,6 +1,6 @@
 package dev.pando.transport.codec;
 
-import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.EntryRun;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -98,24 +98,13 @@ public final class BufferedOutput implements Output {
     }
 
     @Override
-    public void record(LogEntry entry) throws IOException {
-        if (entry.length() <= buffer.remaining()) {
-            entry.writeTo(buffer);
-        } else {
-            inPieces(entry.record());
+    public void run(EntryRun run) throws IOException {
+        int copied = run.writeTo(buffer, 0);
+        while (copied < run.bytes()) {
+            flush();
+            copied += run.writeTo(buffer, copied);
         }
-        written += entry.length();
-    }
-
-    private void inPieces(ByteBuffer record) throws IOException {
-        while (record.hasRemaining()) {
-            if (!buffer.hasRemaining()) {
-                flush();
-            }
-            int length = Math.min(record.remaining(), buffer.remaining());
-            record.get(array, buffer.position(), length);
-            buffer.position(buffer.position() + length);
-        }
+        written += copied;
     }
 
     private void reserve(int bytes) throws IOException {

@@ -145,21 +145,15 @@ public final class Input {
     /** Records of entries, not copied: each entry is a slice of the frame. */
     List<LogEntry> records() throws WireFormatException {
         int count = count(LogEntry.HEADER_BYTES, Integer.MAX_VALUE);
-        LogEntry[] entries = new LogEntry[count];
-        for (int i = 0; i < count; i++) {
-            entries[i] = record();
-        }
-        return Entries.wrap(entries);
-    }
-
-    private LogEntry record() throws WireFormatException {
+        Entries.Builder entries = new Entries.Builder();
         try {
-            LogEntry entry = LogEntry.decode(group, bytes, buffer.position(), buffer.limit());
-            buffer.position(buffer.position() + entry.length());
-            return entry;
+            while (entries.size() < count) {
+                buffer.position(buffer.position() + entries.decode(group, bytes, buffer.position(), buffer.limit()));
+            }
         } catch (InvalidEntryException e) {
             throw new WireFormatException("An entry is not valid: " + e.getMessage(), e);
         }
+        return entries.build();
     }
 
     /**

@@ -1,6 +1,6 @@
 package dev.pando.transport.codec;
 
-import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.EntryRun;
 
 /** Counts the bytes that would be written. */
 final class Measure implements Output {
@@ -36,7 +36,7 @@ final class Measure implements Output {
     }
 
     @Override
-    public void record(LogEntry entry) {
-        count += entry.length();
+    public void run(EntryRun run) {
+        count += run.bytes();
     }
 }

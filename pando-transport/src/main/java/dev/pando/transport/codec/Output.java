@@ -1,5 +1,7 @@
 package dev.pando.transport.codec;
 
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -31,8 +33,8 @@ public interface Output {
     /** These bytes as they are, without a length. */
     void bytes(byte[] value, int offset, int length) throws IOException;
 
-    /** The entry's record as it is; it begins with its own length. */
-    void record(LogEntry entry) throws IOException;
+    /** The records as they are; each begins with its own length. */
+    void run(EntryRun run) throws IOException;
 
     default void flag(boolean value) throws IOException {
         u8(value ? 1 : 0);
@@ -110,8 +112,8 @@ public interface Output {
 
     default void records(List<LogEntry> entries) throws IOException {
         u32(entries.size());
-        for (LogEntry entry : entries) {
-            record(entry);
+        for (EntryRun run : Entries.runsOf(entries)) {
+            run(run);
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.pando.transport.codec;
 
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.message.Message;
 import java.io.IOException;
@@ -74,11 +76,11 @@ final class RaftFrames {
     /** The rules rely on it, and a stranger's bytes must not be able to break them. */
     private static void requireNoGaps(long previousIndex, List<LogEntry> entries) throws WireFormatException {
         long index = previousIndex;
-        for (LogEntry entry : entries) {
-            if (entry.index() - 1 != index) {
-                throw new WireFormatException("Entry " + entry.index() + " follows " + index + ".");
+        for (EntryRun run : Entries.runsOf(entries)) {
+            if (run.first().index() - 1 != index) {
+                throw new WireFormatException("Entry " + run.first().index() + " follows " + index + ".");
             }
-            index = entry.index();
+            index = run.last().index();
         }
     }
 
