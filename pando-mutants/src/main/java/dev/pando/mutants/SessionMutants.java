@@ -1,5 +1,6 @@
 package dev.pando.mutants;
 
+import static dev.pando.mutants.SourceModule.CORE;
 import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
@@ -16,6 +17,17 @@ final class SessionMutants {
                             "runtime/Appends",
                             "(int) Math.min(next - append.firstSequence(), append.payloads().size());",
                             "0;")),
+            Mutant.of(
+                    "s24-run-counts-as-one-entry",
+                    "Of entries that are applied together, a session takes note of the first alone.",
+                    RAFT.edit("runtime/SessionTable", "entry.sequence(), run.size(),", "entry.sequence(), 1,")),
+            Mutant.of(
+                    "s24-run-has-entries-of-several-sessions",
+                    "Entries that stand next to each other are taken for those of the first one's session.",
+                    CORE.edit("entry/LogEntry", """
+                            && longAt(bytes, other + SESSION) == session()
+                            && longAt(bytes, other + SEQUENCE) == (sequence() == 0 ? 0 : sequence() + distance);
+                            """, ";")),
             Mutant.of(
                     "s24-new-leader-takes-appends-too-early",
                     "A new leader takes appends before it has applied what earlier leaders appended.",
