@@ -46,6 +46,9 @@ final class EntryPublisher implements Flow.Publisher<Entry> {
         /** How often in a row the executor did not take it. Whoever runs has this. */
         private int refusals;
 
+        /** Bytes that were handed over. The feed hears of many at once, since each time may cost it a read. Whoever runs has this. */
+        private long owedCredit;
+
         private boolean over;
         private boolean ending;
         private @Nullable Throwable failure;
@@ -143,7 +146,11 @@ final class EntryPublisher implements Flow.Publisher<Entry> {
             refusals = 0;
             for (Entry next = take(); next != null; next = take()) {
                 subscriber.onNext(next);
-                feed.credit(next.encoded().length());
+                owedCredit += next.encoded().length();
+                if (owedCredit >= BUFFER_BYTES / 2) {
+                    feed.credit(owedCredit);
+                    owedCredit = 0;
+                }
             }
         }
 

@@ -3,6 +3,7 @@ package dev.pando.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.ClosedException;
+import dev.pando.Entry;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.storage.LogStore;
@@ -10,7 +11,9 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.Flow;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +110,43 @@ final class DeliveryTest {
         public void ended(@Nullable Throwable cause) {
             ends.add(cause);
         }
+    }
+
+    /** A read takes a whole frame from the disk, however little of it is wanted. */
+    @Test
+    void aSubscriberThatLagsIsNotReadForEntryByEntry() {
+        delivery.applied(LOG, LOG.size());
+        List<LogEntry> received = new ArrayList<>();
+
+        new EntryPublisher(delivery, 1, tasks::add).subscribe(new Flow.Subscriber<>() {
+            private Flow.@Nullable Subscription subscription;
+
+            @Override
+            public void onSubscribe(Flow.Subscription given) {
+                subscription = given;
+                given.request(1);
+            }
+
+            @Override
+            public void onNext(Entry entry) {
+                received.add(entry.encoded());
+                Objects.requireNonNull(subscription).request(1);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                throw new AssertionError(failure);
+            }
+
+            @Override
+            public void onComplete() {
+                throw new AssertionError("A log does not end.");
+            }
+        });
+        runAll();
+
+        assertThat(received).isEqualTo(LOG);
+        assertThat(reads).as("a whole buffer of 8 entries, then halves").isEqualTo(1 + (LOG.size() - 8) / 4);
     }
 
     @Test
