@@ -102,6 +102,11 @@ final class LoadGenerator {
         return open(permits, perSecond, begun -> begun < seconds * perSecond);
     }
 
+    /** How many {@link #open} appends in all. */
+    static long dueIn(int perSecond, double seconds) {
+        return (long) Math.ceil((SETTLING_SECONDS + seconds) * perSecond);
+    }
+
     /** Open loop, measured from now until something else is done. */
     ObjectNode openUntil(int perSecond, Future<?> end) throws InterruptedException {
         return open(new Semaphore(MOST_OUTSTANDING), perSecond, begun -> !end.isDone());

@@ -20,6 +20,9 @@ final class RestartCommand implements Callable<Integer> {
     /** That entries are due for at a rate. */
     private static final double SECONDS = 5;
 
+    /** That the highest rate is measured for, as in the comparison. */
+    private static final double HIGHEST_SECONDS = 2;
+
     @Mixin
     private GroupOptions options = new GroupOptions();
 
@@ -33,10 +36,11 @@ final class RestartCommand implements Callable<Integer> {
     private boolean whileDown;
 
     @Option(
-            names = "--rate",
-            description = "So many more are due each second while it catches up, and for 5 s afterwards:"
-                    + " p99_us and p99_after_us. Default: none.")
-    private int rate;
+            names = "--load",
+            description = "With --while-down: this share of the highest rate, as another group has borne it right before, is due"
+                    + " for 5 s before it starts, while it catches up, and for 5 s afterwards: p99_before_us, p99_us and"
+                    + " p99_after_us. Default: none.")
+    private double share;
 
     @Option(
             names = "--rounds",
@@ -47,15 +51,33 @@ final class RestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (share < 0 || share > 1 || (share > 0 && !whileDown)) {
+            throw new IllegalArgumentException("--load is a share from 0 to 1, and goes with --while-down");
+        }
         for (int round = 1; round <= rounds; round++) {
+            int rate = share > 0 ? (int) (share * highestRate()) : 0;
+            long due = LoadGenerator.dueIn(rate, SECONDS);
+            if (due > entries) {
+                throw new IllegalArgumentException("--entries must be " + due + " or more: so many are due before it starts");
+            }
             Scratch scratch = Scratch.create();
-            measure(scratch, round);
+            measure(scratch, round, rate);
             scratch.delete();
         }
         return 0;
     }
 
-    private void measure(Scratch scratch, int round) throws Exception {
+    /** In each round anew: a machine that is shared bears twice as much in one hour as in another. */
+    private double highestRate() throws Exception {
+        Scratch scratch = Scratch.create();
+        try (Group group = options.start(scratch)) {
+            return group.load().closed(inFlight, HIGHEST_SECONDS).get("throughput").asDouble();
+        } finally {
+            scratch.delete();
+        }
+    }
+
+    private void measure(Scratch scratch, int round, int rate) throws Exception {
         try (Group group = options.start(scratch)) {
             LoadGenerator load = group.load();
             long before = whileDown ? BEFORE : entries;
@@ -64,13 +86,16 @@ final class RestartCommand implements Callable<Integer> {
             int follower = group.aFollower();
             group.stop(follower);
             if (whileDown) {
-                load.append(entries, inFlight);
+                load.append(entries - LoadGenerator.dueIn(rate, SECONDS), inFlight); // the last of them come at the rate
             }
             ObjectNode result =
                     options.header(whileDown ? "catchup" : "restart").put("entries", entries).put("first_round", round == 1);
             if (rate > 0) {
-                catchUpUnderLoad(group, follower, load, result);
-                result.set("p99_after_us", load.open(rate, SECONDS).get("p99_us"));
+                result.put("load", share).set("p99_before_us", load.open(rate, SECONDS).get("p99_us"));
+                catchUpUnderLoad(group, follower, load, rate, result);
+                double after = load.open(rate, SECONDS).get("p99_us").asDouble();
+                result.put("p99_after_us", after)
+                        .put("p99_times_after", Json.round(result.get("p99_us").asDouble() / after, 2));
             } else {
                 group.startAgain(follower, load.acked(), result);
             }
@@ -78,7 +103,8 @@ final class RestartCommand implements Callable<Integer> {
         }
     }
 
-    private void catchUpUnderLoad(Group group, int follower, LoadGenerator load, ObjectNode result) throws Exception {
+    private void catchUpUnderLoad(Group group, int follower, LoadGenerator load, int rate, ObjectNode result)
+            throws Exception {
         long missing = load.acked();
         ExecutorService starting = Executors.newSingleThreadExecutor();
         try {

@@ -76,8 +76,17 @@ final class Tables {
         section(
                 "catchup",
                 "A follower that starts again, after entries were appended while it was down",
-                List.of("label", "entries", "rate", "first_round", PEER),
-                List.of("start_call_s", "recovered_s", "same_as_leader", "p99_us", "p99_after_us", "consistent"));
+                List.of("label", "entries", "load", "first_round", PEER),
+                List.of(
+                        "start_call_s",
+                        "recovered_s",
+                        "same_as_leader",
+                        "rate",
+                        "p99_before_us",
+                        "p99_us",
+                        "p99_after_us",
+                        "p99_times_after",
+                        "consistent"));
         section("idle", "Held of the heap", List.of(PEER), List.of("heap_bytes_per_member"));
         section(
                 "verify",
