@@ -5,6 +5,7 @@ import static dev.pando.storage.testing.LogStoreContract.entries;
 import static dev.pando.storage.testing.LogStoreContract.entry;
 import static dev.pando.storage.testing.LogStoreContract.term;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pando.core.entry.LogEntry;
@@ -270,6 +271,27 @@ class SpareSegmentsTest {
         boolean isLeft = disk.exists(spare);
         preparing.forEach(CompletableFuture::join);
         assertThat(isLeft).isFalse();
+    }
+
+    @Test
+    void an_error_while_a_segment_is_prepared_is_told_and_keeps_nobody_waiting() throws IOException {
+        Error error = new OutOfMemoryError("Direct buffer memory");
+        Disk failing = tellingOfNewFiles(file -> {
+            if (preparations > 0) {
+                throw error;
+            }
+        });
+        try (LogStore store = open(failing, preparation -> {
+            preparations++;
+            preparation.run();
+        })) {
+            write(store, 1, SEGMENT_BYTES / 2);
+
+            assertThatIOException()
+                    .isThrownBy(() -> write(store, 1, 10))
+                    .havingRootCause()
+                    .isSameAs(error);
+        }
     }
 
     private Disk tellingOfNewFiles(Consumer<Path> created) {
