@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.entry.Entries;
-import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import java.util.ArrayList;
@@ -199,7 +198,8 @@ class LogMetadataTest {
     @Test
     void theCacheRefusesAGap() {
         EntryCache cache = new EntryCache(1);
-        assertThatThrownBy(() -> cache.append(EntryRun.of(data(2, 1)))).isInstanceOf(InvariantViolation.class);
+        assertThatThrownBy(() -> cache.append(Entries.runsOf(List.of(data(2, 1)))[0]))
+                .isInstanceOf(InvariantViolation.class);
         assertThatThrownBy(() -> cache.slice(1, 1)).isInstanceOf(InvariantViolation.class);
     }
 }

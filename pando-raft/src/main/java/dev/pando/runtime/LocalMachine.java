@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 /** A machine of a member in this process. */
 final class LocalMachine<C, R> implements Machine<C, R> {
     private final MachineType<C, R> type;
-    private final int id;
     private final PendingCommand.Target<C, R> target;
     private final LocalLog log;
     private final LocalSync sync;
@@ -20,7 +19,6 @@ final class LocalMachine<C, R> implements Machine<C, R> {
 
     LocalMachine(MachineType<C, R> type, LocalLog log, LocalSync sync, MachineHost host, long timeoutMs) {
         this.type = type;
-        this.id = type.id();
         this.target = log.target(type);
         this.log = log;
         this.sync = sync;
@@ -76,13 +74,13 @@ final class LocalMachine<C, R> implements Machine<C, R> {
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
         CompletableFuture<R> result = new CompletableFuture<>();
         if (consistency == Consistency.LOCAL) {
-            host.read(id, query, 0, result);
+            host.read(target.id(), query, 0, result);
             return result;
         }
         CompletableFuture<Long> barrier = sync.barrierAsync(consistency == Consistency.LEASE);
         barrier.whenComplete((index, failure) -> {
             if (failure == null) {
-                host.read(id, query, index, result);
+                host.read(target.id(), query, index, result);
             } else {
                 result.completeExceptionally(failure);
             }

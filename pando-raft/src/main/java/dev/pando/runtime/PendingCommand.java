@@ -19,6 +19,11 @@ final class PendingCommand<R> extends PendingAppend<R> {
             this.room = room;
         }
 
+        /** The number that they carry in the log. */
+        int id() {
+            return id;
+        }
+
         PendingCommand<R> pending(C command) {
             return new PendingCommand<>(this, type.commands().encode(command));
         }

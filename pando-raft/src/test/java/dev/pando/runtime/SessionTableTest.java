@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
-import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.Configuration;
@@ -37,7 +36,7 @@ final class SessionTableTest {
 
     private LogEntry apply(Proposal proposal) {
         LogEntry entry = LogEntry.encode(0, ++lastIndex, 7, timeMs, proposal);
-        table.apply(EntryRun.of(entry));
+        table.apply(Entries.runsOf(List.of(entry))[0]);
         return entry;
     }
 
@@ -76,7 +75,7 @@ final class SessionTableTest {
             Proposal proposal = new Proposal(EntryKind.DATA, 5, sequence, 0, List.of(new byte[together][1]));
             List<LogEntry> entries = LogEntry.encodeAll(0, sequence + 1, 7, timeMs, proposal);
 
-            entries.forEach(entry -> table.apply(EntryRun.of(entry)));
+            entries.forEach(entry -> table.apply(Entries.runsOf(List.of(entry))[0]));
             inRuns.apply(Entries.runsOf(entries)[0]);
 
             assertThat(session(inRuns, 5)).usingRecursiveComparison().isEqualTo(session(5));

@@ -26,11 +26,6 @@ public final class EntryRun {
         this.size = size;
     }
 
-    /** Of a single entry. */
-    public static EntryRun of(LogEntry entry) {
-        return new EntryRun(entry, entry, 1);
-    }
-
     public LogEntry first() {
         return first;
     }

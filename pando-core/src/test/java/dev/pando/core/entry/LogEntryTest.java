@@ -220,7 +220,7 @@ class LogEntryTest {
         assertThat(view.of(run, run.bytesOf(1))).isSameAs(first).isEqualTo(ByteBuffer.allocate(0));
         assertThat(view.of(run, run.bytesOf(2))).isSameAs(first).isEqualTo(ByteBuffer.wrap(new byte[] {3}));
         assertThat(first.order()).isEqualTo(ByteOrder.BIG_ENDIAN);
-        assertThat(view.of(EntryRun.of(another), 0))
+        assertThat(view.of(Entries.runsOf(List.of(another))[0], 0))
                 .isEqualTo(ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8)));
         view.clear();
         assertThat(view.of(run, 0)).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2}));
