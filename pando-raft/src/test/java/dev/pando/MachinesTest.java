@@ -132,6 +132,43 @@ final class MachinesTest {
     }
 
     @Test
+    @SuppressWarnings("try") // closing is what is tested
+    void aMemberThatStopsAmongCommandsAnswersThoseThatWereCarriedOut() {
+        CompletableFuture<Void> isAtIt = new CompletableFuture<>();
+        CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
+        Supplier<WordCount> slow = () -> new WordCount() {
+            @Override
+            public Long apply(CommandContext context, String word) {
+                Long count = super.apply(context, word);
+                if (count == 100) {
+                    isAtIt.complete(null);
+                    mayGoOn.join();
+                }
+                return count;
+            }
+        };
+        try (Member member =
+                options("a", slow).compaction(CompactionPolicy.never()).start(":0")) {
+            Machine<String, Long> machine = member.machine(WordCount.TYPE);
+            List<CompletableFuture<Long>> counts = IntStream.range(0, 200)
+                    .mapToObj(i -> machine.submitAsync("tree").exceptionally(e -> 0L))
+                    .toList();
+            isAtIt.join();
+
+            // A read that waits fails as soon as the member stops.
+            CompletableFuture<Long> read =
+                    machine.readAsync("tree", Consistency.LOCAL).whenComplete((count, e) -> mayGoOn.complete(null));
+            member.close();
+
+            assertThat(read.handle((count, e) -> e.getCause()).join()).isInstanceOf(ClosedException.class);
+            assertThat(counts.stream().map(CompletableFuture::join))
+                    .isEqualTo(IntStream.rangeClosed(1, 200)
+                            .mapToObj(i -> i <= 100 ? i : 0L)
+                            .toList());
+        }
+    }
+
+    @Test
     void anOperatorHasAllPassOverACommand() {
         try (Member first = options("a").start(":0");
                 Member second = options("b").join(":0", List.of(first.self().address()))) {

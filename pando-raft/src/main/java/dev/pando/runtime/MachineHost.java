@@ -16,7 +16,6 @@ import dev.pando.core.entry.PayloadView;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -70,11 +69,7 @@ final class MachineHost {
 
     private Delivery.@Nullable Feed feed;
 
-    /** Own commands that are committed and not carried out yet, by index. */
-    private final ArrayDeque<Claim> claims = new ArrayDeque<>();
-
-    /** Answers to these that are to be given together. */
-    private List<Runnable> settled = new ArrayList<>();
+    private final Claims claims = new Claims(this::callbacks);
 
     /** Who waits until an index is carried out. */
     private final TreeMap<Long, List<Waiter>> waiting = new TreeMap<>();
@@ -388,13 +383,7 @@ final class MachineHost {
         if (first.index() + after > reached) { // else they begin anew, and it was said before
             clients.carriedOut(session, sequence, encoded);
         }
-        Claim claim = claims.peek();
-        if (claim != null) {
-            claim.carriedOut(session, sequence, outcome);
-            if (claim.isSettled()) {
-                claims.remove().answerInto(settled);
-            }
-        }
+        claims.carriedOut(session, sequence, outcome);
     }
 
     /** For messages. */
@@ -419,8 +408,7 @@ final class MachineHost {
         show(); // before anybody is told
         clients.flush();
         clients.sessions().forEach(session -> refuse(session, why));
-        List<PendingAppend<?>> unsettled = giveUpClaims();
-        callbacks(() -> unsettled.forEach(claim -> claim.fail(again(why))));
+        claims.giveUp(() -> again(why));
         drained(waiting.tailMap(index)).forEach(waiter -> waiter.failed().accept(again(why)));
         load();
     }
@@ -455,34 +443,7 @@ final class MachineHost {
         show();
         drained(waiting.headMap(now.index(), true))
                 .forEach(waiter -> waiter.reached().run());
-        settle(now.index());
-    }
-
-    /** Those that were not carried out; the others are among the settled. */
-    private List<PendingAppend<?>> giveUpClaims() {
-        List<PendingAppend<?>> unsettled = new ArrayList<>();
-        for (Claim claim : claims) {
-            claim.answerInto(settled);
-            unsettled.addAll(claim.giveUpFrom(0));
-        }
-        claims.clear();
-        return unsettled;
-    }
-
-    /** Answers who waits for commands up to an index. */
-    private void settle(long index) {
-        for (Claim next = claims.peek(); next != null; next = claims.peek()) {
-            next.answerUpTo(index, results, settled);
-            if (!next.isSettled()) {
-                break;
-            }
-            claims.remove();
-        }
-        if (!settled.isEmpty()) {
-            List<Runnable> answers = settled;
-            settled = new ArrayList<>(answers.size());
-            callbacks(() -> answers.forEach(Runnable::run));
-        }
+        claims.answerUpTo(now.index(), results);
     }
 
     private void callbacks(Runnable task) {
@@ -496,18 +457,14 @@ final class MachineHost {
             RaftException reason = closed;
             for (Claim claim : committed) {
                 if (reason != null) {
-                    claim.giveUpFrom(0).forEach(command -> callbacks(() -> command.fail(unsettled(reason))));
+                    claims.giveUp(claim, 0, () -> unsettled(reason));
                 } else if (why != null && claim.machine() != OperatorMachine.TYPE.id()) {
-                    claim.giveUpFrom(why.index()).forEach(command -> callbacks(() -> command.fail(again(why))));
+                    claims.giveUp(claim, why.index(), () -> again(why));
                 }
-                if (!claim.isSettled()) {
-                    claims.add(claim);
-                }
+                claims.add(claim);
             }
             LogState now = state;
-            if (now != null) {
-                settle(now.index());
-            }
+            claims.answerUpTo(now == null ? 0 : now.index(), results);
         });
     }
 
@@ -670,12 +627,7 @@ final class MachineHost {
         loop.execute(() -> {
             feed = null;
             drained(waiting).forEach(waiter -> waiter.failed().accept(ended));
-            List<PendingAppend<?>> left = giveUpClaims();
-            List<Runnable> answers = List.copyOf(settled); // of entries that something has ended in the middle
-            callbacks(() -> {
-                answers.forEach(Runnable::run);
-                left.forEach(claim -> claim.fail(unsettled(reason)));
-            });
+            claims.giveUp(() -> unsettled(reason));
         });
     }
 }
