@@ -20,7 +20,8 @@ final class RestartCommand implements Callable<Integer> {
     /** That entries are due for at a rate. */
     private static final double SECONDS = 5;
 
-    /** That the highest rate is measured for, as in the comparison. */
+    // How the highest rate is measured: as in the comparison.
+    private static final double WARM_UP_SECONDS = 16;
     private static final double HIGHEST_SECONDS = 2;
 
     @Mixin
@@ -55,7 +56,7 @@ final class RestartCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--load is a share from 0 to 1, and goes with --while-down");
         }
         for (int round = 1; round <= rounds; round++) {
-            int rate = share > 0 ? (int) (share * highestRate()) : 0;
+            int rate = share > 0 ? (int) (share * highestRate(round == 1)) : 0;
             long due = LoadGenerator.dueIn(rate, SECONDS);
             if (due > entries) {
                 throw new IllegalArgumentException("--entries must be " + due + " or more: so many are due before it starts");
@@ -68,10 +69,14 @@ final class RestartCommand implements Callable<Integer> {
     }
 
     /** In each round anew: a machine that is shared bears twice as much in one hour as in another. */
-    private double highestRate() throws Exception {
+    private double highestRate(boolean isCold) throws Exception {
         Scratch scratch = Scratch.create();
         try (Group group = options.start(scratch)) {
-            return group.load().closed(inFlight, HIGHEST_SECONDS).get("throughput").asDouble();
+            LoadGenerator load = group.load();
+            if (isCold) {
+                load.warmUp(WARM_UP_SECONDS);
+            }
+            return figure(load.closed(inFlight, HIGHEST_SECONDS), "throughput");
         } finally {
             scratch.delete();
         }
@@ -91,16 +96,23 @@ final class RestartCommand implements Callable<Integer> {
             ObjectNode result =
                     options.header(whileDown ? "catchup" : "restart").put("entries", entries).put("first_round", round == 1);
             if (rate > 0) {
-                result.put("load", share).set("p99_before_us", load.open(rate, SECONDS).get("p99_us"));
+                result.put("load", share).put("p99_before_us", figure(load.open(rate, SECONDS), "p99_us"));
                 catchUpUnderLoad(group, follower, load, rate, result);
-                double after = load.open(rate, SECONDS).get("p99_us").asDouble();
+                double after = figure(load.open(rate, SECONDS), "p99_us");
                 result.put("p99_after_us", after)
-                        .put("p99_times_after", Json.round(result.get("p99_us").asDouble() / after, 2));
+                        .put("p99_times_after", Json.round(figure(result, "p99_us") / after, 2));
             } else {
                 group.startAgain(follower, load.acked(), result);
             }
             options.emit(result);
         }
+    }
+
+    private static double figure(ObjectNode figures, String name) {
+        if (figures.get("failed").asLong() > 0) {
+            throw new IllegalStateException("appends have failed: " + figures);
+        }
+        return figures.get(name).asDouble();
     }
 
     private void catchUpUnderLoad(Group group, int follower, LoadGenerator load, int rate, ObjectNode result)
