@@ -46,6 +46,9 @@ final class Node {
     /** So many times as long as joining may take, a learner may get no further before it is removed. */
     private static final long LEARNERS_JOIN_TIMEOUTS = 10;
 
+    /** Of one read for a follower. Whoever shares disk or processors with those who read, send and write it waits for so much at a time. */
+    private static final int MAX_LOAD_BYTES = 512 << 10;
+
     private final NodeParts parts;
     private final Loop loop;
     private final RaftCore core;
@@ -427,10 +430,11 @@ final class Node {
     }
 
     private void load(Ready.Load load) {
+        int maxBytes = Math.min(load.maxBytes(), MAX_LOAD_BYTES);
         parts.readerLoop().execute(() -> {
             List<LogEntry> entries;
             try {
-                entries = parts.store().readOnce(load.fromIndex(), Long.MAX_VALUE, load.maxBytes());
+                entries = parts.store().readOnce(load.fromIndex(), Long.MAX_VALUE, maxBytes);
             } catch (IOException e) {
                 upkeep.found(e, () -> load(load));
                 return;
