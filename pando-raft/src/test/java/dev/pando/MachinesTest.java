@@ -151,7 +151,7 @@ final class MachinesTest {
                 options("a", slow).compaction(CompactionPolicy.never()).start(":0")) {
             Machine<String, Long> machine = member.machine(WordCount.TYPE);
             List<CompletableFuture<Long>> counts = IntStream.range(0, 200)
-                    .mapToObj(i -> machine.submitAsync("tree").exceptionally(e -> 0L))
+                    .mapToObj(i -> machine.submitAsync("tree").exceptionally(MachinesTest::zeroIfStopped))
                     .toList();
             isAtIt.join();
 
@@ -166,6 +166,12 @@ final class MachinesTest {
                             .mapToObj(i -> i <= 100 ? i : 0L)
                             .toList());
         }
+    }
+
+    /** Which of the two depends on how far the command had come. */
+    private static long zeroIfStopped(Throwable failure) {
+        assertThat(failure).isInstanceOfAny(OutcomeUnknownException.class, ClosedException.class);
+        return 0;
     }
 
     @Test

@@ -454,17 +454,18 @@ final class MachineHost {
     void claim(List<Claim> committed) {
         loop.execute(() -> {
             MachineHaltedException why = halted;
-            RaftException reason = closed;
             for (Claim claim : committed) {
-                if (reason != null) {
-                    claims.giveUp(claim, 0, () -> unsettled(reason));
-                } else if (why != null && claim.machine() != OperatorMachine.TYPE.id()) {
+                if (why != null && claim.machine() != OperatorMachine.TYPE.id()) {
                     claims.giveUp(claim, why.index(), () -> again(why));
                 }
                 claims.add(claim);
             }
             LogState now = state;
             claims.answerUpTo(now == null ? 0 : now.index(), results);
+            RaftException reason = closed;
+            if (reason != null) {
+                claims.giveUp(() -> unsettled(reason));
+            }
         });
     }
 
