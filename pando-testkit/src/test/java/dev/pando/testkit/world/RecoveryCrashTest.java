@@ -4,23 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Entry;
+import dev.pando.Member;
 import dev.pando.RaftException;
 import dev.pando.Recovery;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.runtime.LocalRecovery;
 import dev.pando.runtime.Startup;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A new cluster is made of one member's data, with a crash at every step of it. */
 final class RecoveryCrashTest {
-    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine machine = cluster.leader();
-    private final ClusterId before = SimulatedCluster.member(machine).status().cluster();
-
     /** @return whether it came to its end */
-    private boolean recover(int seed) {
+    private static boolean recover(Machine machine, int seed) {
         Path data = Path.of("/" + machine.host());
         try (Recovery recovery = LocalRecovery.open(machine.disk(), new Dice(seed), data, 1)) {
             recovery.run();
@@ -30,7 +28,7 @@ final class RecoveryCrashTest {
         return !machine.disk().isDead();
     }
 
-    private List<String> lines(Machine of) {
+    private static List<String> lines(SimulatedCluster cluster, Machine of) {
         return cluster.readAll(of).stream()
                 .filter(entry -> entry.kind() == Entry.Kind.DATA)
                 .map(entry -> new String(entry.payload(), UTF_8))
@@ -39,6 +37,9 @@ final class RecoveryCrashTest {
 
     @Test
     void whateverStepItCrashesAtItIsRunAgainAndNeverMixesWithTheClusterOfBefore() {
+        SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+        Machine machine = cluster.leader();
+        ClusterId before = SimulatedCluster.member(machine).status().cluster();
         cluster.await(SimulatedCluster.append(machine, "kept"));
         cluster.runFor(1_000);
         cluster.machines().forEach(Machine::crash);
@@ -46,7 +47,7 @@ final class RecoveryCrashTest {
         boolean isDone = false;
         while (!isDone) {
             machine.disk().dieAtOperation(crashes + 1L);
-            isDone = recover(crashes);
+            isDone = recover(machine, crashes);
             machine.disk().crash(crashes);
             crashes++;
         }
@@ -54,37 +55,47 @@ final class RecoveryCrashTest {
 
         cluster.up(machine, Startup.Intent.RESUME);
         cluster.await(SimulatedCluster.append(machine, "after that"));
-        assertThat(lines(machine)).containsExactly("kept", "after that");
+        assertThat(lines(cluster, machine)).containsExactly("kept", "after that");
         assertThat(SimulatedCluster.member(machine).status().cluster()).isNotEqualTo(before);
 
         List<Machine> others = cluster.othersThan(machine);
         others.forEach(other -> cluster.up(other, Startup.Intent.RESUME));
         cluster.await(SimulatedCluster.append(others.get(0), "they go on without it"));
         cluster.runFor(10_000);
-        assertThat(lines(others.get(1))).containsExactly("kept", "they go on without it");
-        assertThat(lines(machine)).containsExactly("kept", "after that");
+        assertThat(lines(cluster, others.get(1))).containsExactly("kept", "they go on without it");
+        assertThat(lines(cluster, machine)).containsExactly("kept", "after that");
         assertThat(SimulatedCluster.member(machine).roster().voters())
                 .containsExactly(SimulatedCluster.member(machine).self());
     }
 
+    /** Each time with the same data: what an earlier attempt has left would change the number of steps, and some would be passed over. */
     @Test
     void crashedInItsMiddleTheMemberLeadsNobody() {
-        cluster.machines().forEach(Machine::crash);
-        for (int operations = 1; operations < 1_000; operations++) {
-            machine.disk().dieAtOperation(operations);
-            boolean isDone = recover(operations);
-            machine.disk().crash(operations);
-            if (isDone) {
-                return;
-            }
-            RaftException refusal = machine.start(Startup.Intent.RESUME, List.of());
-            cluster.runFor(2_000);
-            boolean leadsTheClusterOfBefore = refusal == null
-                    && SimulatedCluster.member(machine).status().cluster().equals(before)
-                    && SimulatedCluster.member(machine).term().leader().isPresent();
-            assertThat(leadsTheClusterOfBefore).isFalse();
-            machine.kill();
+        List<String> outcomes = new ArrayList<>();
+        for (int step = 1; !outcomes.contains("done"); step++) {
+            outcomes.add(outcomeOfCrashAt(step));
         }
-        throw new AssertionError("It never came to its end.");
+
+        assertThat(outcomes.stream().distinct())
+                .containsExactly(
+                        "waits in the cluster of before", "waits in a new cluster", "leads a new cluster", "done");
+    }
+
+    private static String outcomeOfCrashAt(int step) {
+        SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+        Machine machine = cluster.leader();
+        ClusterId before = SimulatedCluster.member(machine).status().cluster();
+        cluster.machines().forEach(Machine::crash);
+        machine.disk().dieAtOperation(step);
+        if (recover(machine, step)) {
+            return "done";
+        }
+        machine.disk().crash(step);
+        RaftException refusal = machine.start(Startup.Intent.RESUME, List.of());
+        assertThat(refusal).as("a start after a crash at step %d", step).isNull();
+        cluster.runFor(2_000);
+        Member member = SimulatedCluster.member(machine);
+        return (member.term().leader().isPresent() ? "leads " : "waits in ")
+                + (member.status().cluster().equals(before) ? "the cluster of before" : "a new cluster");
     }
 }
