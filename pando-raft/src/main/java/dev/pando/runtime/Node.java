@@ -46,7 +46,7 @@ final class Node {
     /** So many times as long as joining may take, a learner may get no further before it is removed. */
     private static final long LEARNERS_JOIN_TIMEOUTS = 10;
 
-    /** Of one read for a follower. Whoever shares disk or processors with those who read, send and write it waits for so much at a time. */
+    /** Of one read for a follower that catches up. Larger pieces hold up appends for longer, where disk or processors are shared. */
     private static final int MAX_LOAD_BYTES = 512 << 10;
 
     private final NodeParts parts;
