@@ -31,19 +31,19 @@
     <module>pando-recipes</module>
     <module>pando-micrometer</module>
     <module>pando-http</module>
-    <module>pando-mutants</module>
     <module>pando-cli</module>
-    <module>pando-fuzz</module>
-    <module>pando-bench</module>
     <module>pando-spring-boot-starter</module>
+    <!-- Unpublished: examples and tooling. -->
     <module>examples</module>
     <module>examples/embedded-map</module>
     <module>examples/leader-scheduler</module>
     <module>examples/spring-service</module>
     <module>examples/work-queue</module>
-    <module>pando-docs</module>
-    <!-- Last: it looks at the jars of the others. -->
-    <module>pando-packages</module>
+    <module>dev/benchmarks</module>
+    <module>dev/fuzz</module>
+    <module>dev/mutants</module>
+    <module>dev/doc-tests</module>
+    <module>dev/release-checks</module>
   </modules>
 
   <properties>

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every order of events of small clusters, to the end. That it can fail is shown by pando-mutants. */
+/** Every order of events of small clusters, to the end. That it can fail is shown by dev/mutants. */
 final class ExplorationTest {
     static Stream<NamedBounds> quick() {
         return Arrays.stream(NamedBounds.values()).filter(NamedBounds::isQuick);

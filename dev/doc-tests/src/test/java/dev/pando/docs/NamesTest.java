@@ -1,0 +1,130 @@
+package dev.pando.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.docs.Page.Piece;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What sentences name in code exists: types and their members, and options of programs. */
+final class NamesTest {
+    /** Such as {@code Member.leave}, {@code SegmentedLog} and {@code Change.Promote}: two humps, or a member behind a dot. */
+    private static final Pattern TYPE =
+            Pattern.compile("([A-Z][a-z0-9]+(?:[A-Z][A-Za-z0-9]*)?)(?:\\.([A-Za-z][A-Za-z0-9_]*))?(?:\\(.*\\))?");
+
+    private static final Pattern DECLARED = Pattern.compile("\\b(?:class|interface|record|enum)\\s+([A-Z]\\w*)");
+
+    private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]+");
+
+    private static final Pattern DECLARED_OPTION = Pattern.compile("\"(--[a-z][a-z-]+)\"");
+
+    /** The JDK's and other libraries', where a sentence names them. */
+    private static final Set<String> ELSEWHERE =
+            Set.of("EventSource", "StatefulSet", "ConfigMap", "PodDisruptionBudget", "ServiceMonitor", "NetworkPolicy");
+
+    private static final List<String> LIBRARIES = List.of(
+            "java.lang.",
+            "java.util.",
+            "java.util.concurrent.",
+            "java.io.",
+            "java.nio.",
+            "java.nio.file.",
+            "java.time.",
+            "java.nio.channels.",
+            "java.net.",
+            "javax.net.ssl.");
+
+    @Test
+    void namedTypesAndTheirMembersExist() throws IOException {
+        Map<String, String> sources = sourcesByType();
+        List<String> unknown = new ArrayList<>();
+        for (Page page : Documentation.PAGES) {
+            for (Piece code : speaksOfThisCode(page) ? page.codes() : List.<Piece>of()) {
+                Matcher name = TYPE.matcher(code.text());
+                if (name.matches() && !exists(name.group(1), name.group(2), sources)) {
+                    unknown.add(page.name() + ":" + code.line() + " " + code.text());
+                }
+            }
+        }
+        assertThat(unknown).isEmpty();
+    }
+
+    @Test
+    void namedOptionsExist() throws IOException {
+        Set<String> options =
+                new HashSet<>(Set.of("--references", "--replicas", "--pando")); // of dev/doc-tests/site, kubectl, Spring
+        for (Path file : Documentation.sources()) {
+            Matcher declared = DECLARED_OPTION.matcher(Files.readString(file));
+            while (declared.find()) {
+                options.add(declared.group(1));
+            }
+        }
+        List<String> unknown = new ArrayList<>();
+        for (Page page : Documentation.PAGES) {
+            for (Piece code : speaksOfThisCode(page) ? page.codes() : List.<Piece>of()) {
+                Matcher option = OPTION.matcher(code.text());
+                while (option.find()) {
+                    if (!options.contains(option.group())) {
+                        unknown.add(page.name() + ":" + code.line() + " " + code.text());
+                    }
+                }
+            }
+        }
+        assertThat(unknown).isEmpty();
+    }
+
+    /** Others tell of other projects, or of what was. */
+    private static boolean speaksOfThisCode(Page page) {
+        return !page.name().matches("CHANGELOG.md|dev/benchmarks/.*|docs/comparison.md|docs/decisions/.*");
+    }
+
+    private static boolean exists(String type, @Nullable String member, Map<String, String> sources) {
+        String source = sources.get(type);
+        if (source != null
+                && (member == null
+                        || Pattern.compile("\\b" + member + "\\b")
+                                .matcher(source)
+                                .find())) {
+            return true;
+        }
+        // One hump may be any word: a state, a column, a value.
+        boolean isSurelyAType = source != null || type.matches("[A-Z][a-z0-9]+[A-Z].*") || member != null;
+        return !isSurelyAType || ELSEWHERE.contains(type) || isOfALibrary(type);
+    }
+
+    private static boolean isOfALibrary(String type) {
+        for (String packageName : LIBRARIES) {
+            try {
+                Class.forName(packageName + type, false, NamesTest.class.getClassLoader());
+                return true;
+            } catch (ClassNotFoundException e) {
+                // Perhaps in the next one.
+            }
+        }
+        return false;
+    }
+
+    /** The sources that declare a type of a name, put together. */
+    private static Map<String, String> sourcesByType() throws IOException {
+        Map<String, String> sources = new HashMap<>();
+        for (Path file : Documentation.sources()) {
+            String source = Files.readString(file);
+            Matcher declared = DECLARED.matcher(source);
+            while (declared.find()) {
+                sources.merge(declared.group(1), source, String::concat);
+            }
+        }
+        return sources;
+    }
+}
