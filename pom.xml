@@ -51,8 +51,6 @@
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <!-- Without the names of local variables, which are a tenth of the jars. -->
-    <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
 
     <slf4j.version>2.0.17</slf4j.version>
     <jspecify.version>1.0.0</jspecify.version>

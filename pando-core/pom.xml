@@ -14,9 +14,4 @@
   <name>Pando core</name>
   <description>The rules of Raft: a deterministic state machine without threads, clocks, files or sockets.</description>
 
-  <properties>
-    <!-- No program calls this module itself, and the names would only make its jar larger. -->
-    <maven.compiler.parameters>false</maven.compiler.parameters>
-  </properties>
-
 </project>

@@ -14,11 +14,6 @@
   <name>Pando storage</name>
   <description>The log on disk.</description>
 
-  <properties>
-    <!-- No program calls this module itself, and the names would only make its jar larger. -->
-    <maven.compiler.parameters>false</maven.compiler.parameters>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>

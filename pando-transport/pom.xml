@@ -14,11 +14,6 @@
   <name>Pando transport</name>
   <description>The wire: frames, codec, handshake and TCP.</description>
 
-  <properties>
-    <!-- Programs call next to nothing of this module themselves, and the names would only make its jar larger. -->
-    <maven.compiler.parameters>false</maven.compiler.parameters>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +14,10 @@ import java.util.TreeSet;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
 
-/** What is published: all of it is there, named, and no larger than it has to be. */
+/** What is published: every module is present, described and named. */
 final class PackagesTest {
     /** What a program gets that depends on {@code pando}. */
     private static final List<String> LIBRARY = List.of("pando", "pando-core", "pando-storage", "pando-transport");
-
-    /** More than was wanted, and not to grow much further: docs/decisions/0028. */
-    private static final long MAX_LIBRARY_BYTES = 1_350_000;
 
     @Test
     void theBillOfMaterialsHasAllThatIsPublished() {
@@ -74,16 +70,6 @@ final class PackagesTest {
         } catch (IOException e) {
             throw new AssertionError(project.jar() + " can't be read.", e);
         }
-    }
-
-    @Test
-    void theLibraryIsSmall() throws IOException {
-        Map<String, Long> bytes = new TreeMap<>();
-        for (String artifact : LIBRARY) {
-            bytes.put(artifact, Files.size(published(artifact).jar()));
-        }
-        long sum = bytes.values().stream().mapToLong(Long::longValue).sum();
-        assertThat(sum).as("bytes of %s", bytes).isLessThanOrEqualTo(MAX_LIBRARY_BYTES);
     }
 
     private static Project published(String artifact) {

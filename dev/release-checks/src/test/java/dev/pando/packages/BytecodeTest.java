@@ -1,0 +1,73 @@
+package dev.pando.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.MethodNode;
+
+/** The published jars run on Java 17, whichever JDK built them, and a debugger can show their variables. */
+final class BytecodeTest {
+    private static final int WITHOUT_SOURCE = Opcodes.ACC_SYNTHETIC | Opcodes.ACC_ABSTRACT;
+
+    static Stream<Path> jars() {
+        return Stream.concat(
+                Project.published().stream().filter(Project::hasJar).map(Project::jar),
+                Stream.of(Project.root().folder().resolve("pando-cli/target/pando.jar")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("jars")
+    void classesTargetJava17(Path jar) throws IOException {
+        assertThat(classes(jar).stream().map(type -> type.version)).containsOnly(Opcodes.V17);
+    }
+
+    @ParameterizedTest
+    @MethodSource("jars")
+    void methodsKeepTheNamesOfParametersAndLocalVariables(Path jar) throws IOException {
+        List<String> stripped = new ArrayList<>();
+        for (ClassNode type : classes(jar)) {
+            for (MethodNode method : type.methods) {
+                boolean hasParameters = Type.getArgumentCount(method.desc) > 0;
+                if (hasParameters && (method.access & WITHOUT_SOURCE) == 0 && lacksNames(method)) {
+                    stripped.add(type.name + "." + method.name);
+                }
+            }
+        }
+        assertThat(stripped).isEmpty();
+    }
+
+    private static boolean lacksNames(MethodNode method) {
+        return method.parameters == null || method.localVariables.isEmpty();
+    }
+
+    private static List<ClassNode> classes(Path jar) throws IOException {
+        List<ClassNode> classes = new ArrayList<>();
+        try (JarFile file = new JarFile(jar.toFile())) {
+            for (JarEntry entry : Collections.list(file.entries())) {
+                if (entry.getName().matches("dev/pando/.*\\.class")) {
+                    try (InputStream in = file.getInputStream(entry)) {
+                        ClassNode type = new ClassNode();
+                        new ClassReader(in).accept(type, 0);
+                        classes.add(type);
+                    }
+                }
+            }
+        }
+        assertThat(classes).isNotEmpty();
+        return classes;
+    }
+}
