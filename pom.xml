@@ -35,10 +35,6 @@
     <module>pando-spring-boot-starter</module>
     <!-- Unpublished: examples and tooling. -->
     <module>examples</module>
-    <module>examples/embedded-map</module>
-    <module>examples/leader-scheduler</module>
-    <module>examples/spring-service</module>
-    <module>examples/work-queue</module>
     <module>dev/benchmarks</module>
     <module>dev/fuzz</module>
     <module>dev/mutants</module>
@@ -79,6 +75,11 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.12.10</nullaway.version>
     <palantir-java-format.version>2.81.0</palantir-java-format.version>
+
+    <!-- JUnit tags that this build skips. The profile "full" skips none. -->
+    <pando.excludedTags>slow</pando.excludedTags>
+    <!-- The javac warnings that the profile "lint" turns into errors. A module may exclude more. -->
+    <pando.xlint>all,-processing</pando.xlint>
 
     <!-- True for what is not published: it gets no sources and Javadoc jars either. -->
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -276,30 +277,6 @@
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
-          <configuration>
-            <release>17</release>
-            <showWarnings>true</showWarnings>
-            <showDeprecation>true</showDeprecation>
-            <compilerArgs>
-              <arg>-Xlint:all,-processing</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
-          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -307,6 +284,7 @@
           <configuration>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <excludedGroups>${pando.excludedTags}</excludedGroups>
             <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true</argLine>
           </configuration>
         </plugin>
@@ -336,10 +314,6 @@
           <version>0.27.0</version>
         </plugin>
         <plugin>
-          <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
-        </plugin>
-        <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
           <version>3.6.1</version>
@@ -352,6 +326,16 @@
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>2.46.1</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>${palantir-java-format.version}</version>
+                <formatJavadoc>false</formatJavadoc>
+              </palantirJavaFormat>
+              <removeUnusedImports/>
+              <formatAnnotations/>
+            </java>
+          </configuration>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -368,8 +352,8 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,18)</version>
-                  <message>Pando is built with JDK 17 (it runs on 17 and later). Set JAVA_HOME to a JDK 17.</message>
+                  <version>[17,)</version>
+                  <message>Pando needs JDK 17 or later. Set JAVA_HOME to such a JDK.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.8,)</version>
@@ -379,34 +363,113 @@
           </execution>
         </executions>
       </plugin>
-      <!-- `mvn verify` only checks; `mvn validate -Pformat` reformats. -->
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <configuration>
-          <java>
-            <palantirJavaFormat>
-              <version>${palantir-java-format.version}</version>
-              <formatJavadoc>false</formatJavadoc>
-            </palantirJavaFormat>
-            <removeUnusedImports/>
-            <formatAnnotations/>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>check-format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <!-- Every test: those tagged "slow", the console in Chromium (pando-http/pom.xml) and the example projects. -->
+    <profile>
+      <id>full</id>
+      <modules>
+        <module>examples/embedded-map</module>
+        <module>examples/leader-scheduler</module>
+        <module>examples/spring-service</module>
+        <module>examples/work-queue</module>
+      </modules>
+      <properties>
+        <pando.excludedTags/>
+      </properties>
+    </profile>
+    <!-- Static checks: javac warnings, Error Prone and formatting on sources and tests, NullAway on sources. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <errorprone.flags>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.flags>
+      </properties>
+      <build>
+        <plugins>
+          <!-- The compiler plugin ignores changed arguments, so it would skip classes compiled without this profile. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>force-recompilation</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}/maven-status</directory>
+                      <includes>
+                        <include>**/inputFiles.lst</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showDeprecation>true</showDeprecation>
+              <compilerArgs>
+                <arg>-Xlint:${pando.xlint}</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.flags} -Xep:NullAway:ERROR -XepOpt:NullAway:JSpecifyMode=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs>
+                    <arg>-Xlint:${pando.xlint}</arg>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.flags} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Only checks; `mvn validate -Pformat` reformats. -->
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>check-format</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- In place of spotless:apply, which fails at the modules that have no parent. -->
     <profile>
       <id>format</id>

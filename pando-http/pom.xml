@@ -14,10 +14,6 @@
   <name>Pando HTTP server</name>
   <description>Serves a member over HTTP: for programs in any language, for probes, and for people.</description>
 
-  <properties>
-    <browser.tests>false</browser.tests>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>
@@ -69,24 +65,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>browser-tests</id>
-            <phase>test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${browser.tests}</skip>
-              <target>
-                <echo level="warning">The console's tests in a browser are left out: mvn verify -Pbrowser has them, where Chromium is installed.</echo>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The console's charts: uPlot as it is published, with its licence beside it. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -118,12 +96,9 @@
   </build>
 
   <profiles>
-    <!-- `mvn verify -Pbrowser` also tests the console, in the Chromium that is installed. -->
+    <!-- Adds the console's tests, which need an installed Chromium. -->
     <profile>
-      <id>browser</id>
-      <properties>
-        <browser.tests>true</browser.tests>
-      </properties>
+      <id>full</id>
       <dependencies>
         <dependency>
           <groupId>com.microsoft.playwright</groupId>

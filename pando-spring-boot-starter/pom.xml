@@ -17,6 +17,8 @@
   <properties>
     <!-- That of Spring Boot, whose other modules of Micrometer go with it. -->
     <micrometer.version>1.15.12</micrometer.version>
+    <!-- Spring's classes carry annotations of libraries that an application need not have. -->
+    <pando.xlint>all,-processing,-classfile</pando.xlint>
   </properties>
 
   <dependencyManagement>
@@ -96,10 +98,6 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Spring's classes have annotations of libraries that an application need not have. -->
-          <compilerArgs combine.children="append">
-            <arg>-Xlint:-classfile</arg>
-          </compilerArgs>
           <annotationProcessorPaths combine.children="append">
             <path>
               <groupId>org.springframework.boot</groupId>

@@ -19,6 +19,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
 
+    <!-- This module has only tests, so the class path names a classes directory that does not exist. -->
+    <pando.xlint>all,-processing,-path</pando.xlint>
     <asm.version>9.9</asm.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -133,15 +135,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <!-- There are only tests here, so that their class path names a folder of classes that there isn't. -->
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append">
-            <arg>-Xlint:-path</arg>
-          </compilerArgs>
-        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

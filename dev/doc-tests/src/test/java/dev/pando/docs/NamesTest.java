@@ -62,8 +62,8 @@ final class NamesTest {
 
     @Test
     void namedOptionsExist() throws IOException {
-        Set<String> options =
-                new HashSet<>(Set.of("--references", "--replicas", "--pando")); // of dev/doc-tests/site, kubectl, Spring
+        Set<String> options = new HashSet<>(
+                Set.of("--references", "--replicas", "--pando")); // of dev/doc-tests/site, kubectl, Spring
         for (Path file : Documentation.sources()) {
             Matcher declared = DECLARED_OPTION.matcher(Files.readString(file));
             while (declared.find()) {

@@ -24,7 +24,8 @@ final class ReferencesTest {
             }
         }
         assertThat(stale)
-                .as("pages that the code has changed under: `dev/doc-tests/site --references` writes them anew; commit them")
+                .as(
+                        "pages that the code has changed under: `dev/doc-tests/site --references` writes them anew; commit them")
                 .isEmpty();
     }
 

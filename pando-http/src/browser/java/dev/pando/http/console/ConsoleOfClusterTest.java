@@ -14,12 +14,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a live cluster that loses its leader while somebody looks. */
 @Timeout(180)
+@Tag("browser")
 final class ConsoleOfClusterTest {
     @TempDir
     Path dir;

@@ -13,11 +13,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the console makes of states that a cluster is seldom in, and of what strangers put into its log. */
 @Timeout(120)
+@Tag("browser")
 final class ConsoleStatesTest {
     private static Chromium chromium;
 

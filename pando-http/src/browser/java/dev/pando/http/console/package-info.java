@@ -1,4 +1,4 @@
-/** Tests of the console in a browser: of those that {@code mvn verify} leaves out without {@code -Pbrowser}. */
+/** Tests of the console in a browser. They run with {@code mvn verify -Pfull}. */
 @NullMarked
 package dev.pando.http.console;
 
