@@ -17,8 +17,10 @@ public final class TlsTroubles {
             }
         }
         String message = String.valueOf(trouble.getMessage());
-        if (message.startsWith(ALERT)) {
-            return "it refused this end's certificate or TLS version (" + message.substring(ALERT.length())
+        // Newer JDKs put the alert's name in parentheses before this text.
+        int alert = message.indexOf(ALERT);
+        if (alert >= 0) {
+            return "it refused this end's certificate or TLS version (" + message.substring(alert + ALERT.length())
                     + "); its log says why";
         }
         return message;

@@ -1,0 +1,21 @@
+package dev.pando.transport.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import javax.net.ssl.SSLHandshakeException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class TlsTroublesTest {
+    /** The messages are those of JDK 17 and JDK 25. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Received fatal alert: certificate_unknown",
+                "(certificate_unknown) Received fatal alert: certificate_unknown"
+            })
+    void anAlertFromThePeerIsExplainedOnEveryJdk(String message) {
+        assertThat(TlsTroubles.inWords(new SSLHandshakeException(message)))
+                .isEqualTo("it refused this end's certificate or TLS version (certificate_unknown); its log says why");
+    }
+}
