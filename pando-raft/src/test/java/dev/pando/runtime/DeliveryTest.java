@@ -220,9 +220,10 @@ final class DeliveryTest {
             listeners.forEach(listener -> listener.credit(LOG.size()));
             runAll();
             for (Listening listener : listeners) {
-                assertThat(listener.all().stream().mapToLong(LogEntry::index))
+                // isEqualTo takes linear time; containsExactlyElementsOf takes quadratic time.
+                assertThat(listener.all().stream().map(LogEntry::index).toList())
                         .as("seed " + seed)
-                        .containsExactlyElementsOf(LongStream.rangeClosed(listener.from, LOG.size())
+                        .isEqualTo(LongStream.rangeClosed(listener.from, LOG.size())
                                 .boxed()
                                 .toList());
             }
