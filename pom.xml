@@ -78,6 +78,10 @@
 
     <!-- JUnit tags that this build skips. The profile "full" skips none. -->
     <pando.excludedTags>slow</pando.excludedTags>
+    <!-- Quick tests end before the optimizing JIT compiler pays off. The profile "full" runs tests with it. -->
+    <pando.testJit>-XX:TieredStopAtLevel=1</pando.testJit>
+    <!-- Many tests wait for timers or sockets, so two JVMs share each module's test classes. -->
+    <pando.testForks>2</pando.testForks>
     <!-- The javac warnings that the profile "lint" turns into errors. A module may exclude more. -->
     <pando.xlint>all,-processing</pando.xlint>
 
@@ -284,8 +288,9 @@
           <configuration>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <forkCount>${pando.testForks}</forkCount>
             <excludedGroups>${pando.excludedTags}</excludedGroups>
-            <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true</argLine>
+            <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true ${pando.testJit}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -378,6 +383,9 @@
       </modules>
       <properties>
         <pando.excludedTags/>
+        <pando.testJit/>
+        <!-- The slow tests use all cores themselves. -->
+        <pando.testForks>1</pando.testForks>
       </properties>
     </profile>
     <!-- Static checks: javac warnings, Error Prone and formatting on sources and tests, NullAway on sources. -->

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +132,7 @@ final class DamagedLogTest {
 
     /** The first member was let in by nobody, and all that it knew of others was in its log. */
     @Test
+    @Tag("slow")
     void whoHasLostAllThatItKnewOfOthersIsToldThem() throws IOException {
         Files.delete(newestSegment(0));
         CompletableFuture<Member> other = CompletableFuture.supplyAsync(() -> resume(2));
@@ -152,6 +154,7 @@ final class DamagedLogTest {
 
     /** Nothing that a start does without others makes it worse: what was not mounted is as good as before. */
     @Test
+    @Tag("slow")
     void logsThatWereAwayAreThereAgain() throws IOException {
         List<Path> logs = List.of(
                 Objects.requireNonNull(newestSegment(0).getParent()),

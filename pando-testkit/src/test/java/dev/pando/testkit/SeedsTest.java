@@ -8,36 +8,56 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Fixed seeds, each a whole cluster with its faults. More of them: {@code ./pando sim --seeds N}, or {@code mvn verify -pl
- * pando-testkit -am -Dpando.seeds=1000 -Dpando.seed=1}.
+ * Runs fixed seeds, each a whole cluster with its faults. For more seeds, run {@code ./pando sim --seeds N}, or {@code mvn
+ * verify -Pfull -pl pando-testkit -am -Dpando.seeds=1000 -Dpando.seed=1}.
  */
 final class SeedsTest {
     private static final int SEEDS = Integer.getInteger("pando.seeds", 300);
+    private static final int SHORT_SIMULATION_SEEDS = 12;
     private static final long FIRST_SEED = Long.getLong("pando.seed", 1);
 
     @Test
+    void aShortSimulationFindsNoViolation() {
+        List<SimulationResult> results = simulate(SHORT_SIMULATION_SEEDS);
+        assertThat(violations(results)).isEmpty();
+        assertThat(results).as("seeds that count").anyMatch(SimulationResult::counts);
+    }
+
+    @Test
+    @Tag("slow")
     void noSeedFindsAViolation() {
-        List<SimulationResult> results = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+        List<SimulationResult> results = simulate(SEEDS);
+        assertThat(violations(results)).isEmpty();
+        if (SEEDS >= 300) {
+            SortedMap<String, Integer> reached = new TreeMap<>();
+            for (SimulationResult result : results) {
+                result.reached().forEach((situation, count) -> reached.merge(situation, count, Integer::sum));
+            }
+            long counting = results.stream().filter(SimulationResult::counts).count();
+            assertThat(counting).as("seeds that count").isGreaterThan(SEEDS * 4L / 5);
+            assertThat(reached.keySet()).hasSizeGreaterThanOrEqualTo(25);
+        }
+    }
+
+    private static List<SimulationResult> simulate(int seeds) {
+        return LongStream.range(FIRST_SEED, FIRST_SEED + seeds)
                 .parallel()
                 .mapToObj(seed -> Simulation.run(SimulationOptions.DEFAULT, seed))
                 .toList();
+    }
+
+    private static List<String> violations(List<SimulationResult> results) {
         List<String> violations = new ArrayList<>();
-        SortedMap<String, Integer> reached = new TreeMap<>();
         for (SimulationResult result : results) {
             if (result.violation() != null) {
                 violations.add("./pando sim --seed " + result.seed() + ": "
                         + Objects.requireNonNull(result.violation()).getMessage());
             }
-            result.reached().forEach((situation, count) -> reached.merge(situation, count, Integer::sum));
         }
-        assertThat(violations).isEmpty();
-        if (SEEDS >= 300) {
-            long counting = results.stream().filter(SimulationResult::counts).count();
-            assertThat(counting).as("seeds that count").isGreaterThan(SEEDS * 4L / 5);
-            assertThat(reached.keySet()).hasSizeGreaterThanOrEqualTo(25);
-        }
+        return violations;
     }
 }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class CatalogueTest {
             new MutantCompiler(Project.ROOT, System.getProperty("java.class.path", ""));
 
     @Test
+    @Tag("slow")
     void everyMutantAppliesAndCompiles(@TempDir Path folder) {
         Map<String, String> unusable = Catalogue.ALL.parallelStream()
                 .map(mutant -> Map.entry(mutant.name(), trouble(mutant, folder.resolve(mutant.name()))))

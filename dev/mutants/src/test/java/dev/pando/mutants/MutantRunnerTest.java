@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A dozen mutants from all areas are put to exploration and simulation whenever the tests are run; {@code dev/mutants/run} tries
+ * A dozen mutants from all areas are put to exploration and simulation in the full build; {@code dev/mutants/run} tries
  * all of them.
  */
+@Tag("slow")
 class MutantRunnerTest {
     private static final Set<String> DOZEN = Set.of(
             "s4-campaigns-under-the-committed-configuration",

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +122,7 @@ final class PodsTest {
     }
 
     @Test
+    @Tag("slow")
     void podsEnterTheOneClusterThatTheJobHasFounded() throws Exception {
         Map<String, String> nobodyIsThere = Map.of("PANDO_PATIENCE", "1s");
         assertThat(exitCode(pod(1, "run", nobodyIsThere))).isEqualTo(UNREACHABLE);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +91,7 @@ final class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void membersInProcessesOfTheirOwnAreLoadedByClients() throws Exception {
         JsonNode run = run("bench --processes --tls --clients 2 --in-flight 1 --seconds 1 --warm-up 0");
         assertSound(run);
@@ -102,6 +104,7 @@ final class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void aMapIsReadAtAFollowerInAProcessOfItsOwn() throws Exception {
         JsonNode run = run("bench --processes --members 2 --operation read --at follower --in-flight 4 --keys 10"
                 + " --seconds 1 --warm-up 0");
@@ -154,6 +157,7 @@ final class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void aMemberThatWasKilledHalfWayGoesOnWithItsSnapshot() throws Exception {
         JsonNode run =
                 run("bench join --members 1 --snapshot 16 --snapshot-rate 8MiB --heap 64MiB --rate 100 --seconds 1");

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ final class ChaosCommandTest {
     private Path folder;
 
     @Test
+    @Tag("slow")
     void whatClientsAreAnsweredWhileMembersAreKilledAndGetOtherCertificatesIsLinearizable() throws Exception {
         Path history = folder.resolve("history");
         int exitCode = cli.run(
@@ -54,6 +56,7 @@ final class ChaosCommandTest {
 
     /** Each on a network and a disk of its own where this machine and this user can make them. */
     @Test
+    @Tag("slow")
     void membersComeAndGoAndAreCutOffAndLackRoomWhereThatIsPossible() {
         int exitCode = cli.run(
                 "chaos",
@@ -75,6 +78,7 @@ final class ChaosCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void relaysCutMembersOffWhereNamespacesCanNot() {
         int exitCode = cli.run(
                 "chaos",
@@ -95,6 +99,7 @@ final class ChaosCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void whatClientsAppendWhileMembersAreKilledIsReadByAllInOrderAndOnce() throws Exception {
         Path history = folder.resolve("history");
         int exitCode = cli.run(

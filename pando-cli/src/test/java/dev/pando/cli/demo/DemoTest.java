@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ final class DemoTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "one line, no newline", "a\n\0\u00ff\r\n\n\nz"})
+    @Tag("slow")
     void anyFileWillDo(String content) throws IOException {
         Path file = Files.writeString(folder.resolve("input"), content, StandardCharsets.ISO_8859_1);
 
@@ -61,6 +63,7 @@ final class DemoTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    @Tag("slow")
     void aClusterThatCannotFailOverGoesOnWhenItsMemberIsResumed(int members) {
         run("demo", "--lines", "100", "--members", String.valueOf(members), "--json", "--election-timeout", "300ms");
     }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ final class ScenarioTest {
     private Path folder;
 
     @Test
+    @Tag("slow")
     void membersJoinAtOnceAndLeaveUntilOneIsLeft() {
         ObjectNode result = run("grow-shrink", "--members", "3", "--rounds", "2");
 
@@ -41,6 +43,7 @@ final class ScenarioTest {
     }
 
     @Test
+    @Tag("slow")
     void eachMemberIsKilledOrClosedAndResumed() {
         ObjectNode result = run("rolling-restart", "--rounds", "1");
 
@@ -50,6 +53,7 @@ final class ScenarioTest {
     }
 
     @Test
+    @Tag("slow")
     void aLostMemberIsReplacedAtItsAddressAndAtAnother() {
         ObjectNode result = run("replace", "--rounds", "2");
 
@@ -60,6 +64,7 @@ final class ScenarioTest {
 
     /** What the seed draws: a joiner is given up when it was let in; who stays is killed as the other leaves; a joiner goes on. */
     @Test
+    @Tag("slow")
     void oneBecomesTwoAndOneAgainWhoeverIsKilled() {
         ObjectNode result = run("one-two-one", "--rounds", "3", "--seed", "168672");
 

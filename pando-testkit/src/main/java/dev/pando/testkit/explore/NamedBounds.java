@@ -105,7 +105,7 @@ public enum NamedBounds {
         isQuick = builder.isQuick;
     }
 
-    /** Whether it takes seconds: so it is explored in each build, and of each deliberate bug. */
+    /** Whether exploring these bounds takes seconds, so that the full build and the mutant runs include them. */
     public boolean isQuick() {
         return isQuick;
     }

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every order of events of small clusters, to the end. That it can fail is shown by dev/mutants. */
+@Tag("slow")
 final class ExplorationTest {
     static Stream<NamedBounds> quick() {
         return Arrays.stream(NamedBounds.values()).filter(NamedBounds::isQuick);

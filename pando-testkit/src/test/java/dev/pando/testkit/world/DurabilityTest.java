@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -46,6 +47,7 @@ final class DurabilityTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void s24_everythingTakesEffectOnceAlthoughConnectionsBreakAndLinksAreCut(long seed) {
         SimulatedCluster cluster = SimulatedCluster.of(3, seed);
         Map<String, Appended> acknowledged = new TreeMap<>();
