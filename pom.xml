@@ -87,10 +87,6 @@
 
     <!-- True for what is not published: it gets no sources and Javadoc jars either. -->
     <maven.deploy.skip>false</maven.deploy.skip>
-
-    <!-- The last release, which the API is compared with; while there is none nothing is compared (docs/releasing.md). -->
-    <japicmp.skip>true</japicmp.skip>
-    <pando.released.version>none</pando.released.version>
   </properties>
 
   <dependencyManagement>
@@ -314,11 +310,6 @@
           <version>3.2.8</version>
         </plugin>
         <plugin>
-          <groupId>com.github.siom79.japicmp</groupId>
-          <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
-        </plugin>
-        <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
           <version>3.6.1</version>
@@ -380,6 +371,7 @@
         <module>examples/leader-scheduler</module>
         <module>examples/spring-service</module>
         <module>examples/work-queue</module>
+        <module>dev/compatibility</module>
       </modules>
       <properties>
         <pando.excludedTags/>
@@ -499,7 +491,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What is published beside the jars, and the comparison with the last release: -Ppackages (docs/releasing.md). -->
+    <!-- Sources and Javadoc jars: -Ppackages (docs/releasing.md). -->
     <profile>
       <id>packages</id>
       <build>
@@ -535,47 +527,6 @@
                   <detectOfflineLinks>false</detectOfflineLinks>
                   <!-- It does not read all sources by the encoding that it is given. -->
                   <additionalJOption>-J-Dfile.encoding=UTF-8</additionalJOption>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>api-since-the-last-release</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <dependency>
-                      <groupId>${project.groupId}</groupId>
-                      <artifactId>${project.artifactId}</artifactId>
-                      <version>${pando.released.version}</version>
-                    </dependency>
-                  </oldVersion>
-                  <parameter>
-                    <accessModifier>protected</accessModifier>
-                    <onlyModified>true</onlyModified>
-                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                    <ignoreMissingClasses>true</ignoreMissingClasses>
-                    <!-- Modules that are new since. -->
-                    <ignoreMissingOldVersion>true</ignoreMissingOldVersion>
-                    <skipHtmlReport>true</skipHtmlReport>
-                    <skipXmlReport>true</skipXmlReport>
-                    <!-- Public, but not exported: see each module-info.java. What is to break goes here, too, with its reason. -->
-                    <excludes>
-                      <exclude>dev.pando.backup</exclude>
-                      <exclude>dev.pando.client</exclude>
-                      <exclude>dev.pando.order</exclude>
-                      <exclude>dev.pando.runtime</exclude>
-                      <exclude>dev.pando.transport.codec</exclude>
-                    </excludes>
-                  </parameter>
                 </configuration>
               </execution>
             </executions>

@@ -1,0 +1,121 @@
+package dev.pando.compatibility.api;
+
+import dev.pando.compatibility.harness.Build;
+import dev.pando.compatibility.harness.Check;
+import dev.pando.compatibility.harness.Sandbox;
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiBehavior;
+import japicmp.model.JApiChangeStatus;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiCompatibilityChangeType;
+import japicmp.model.JApiField;
+import japicmp.model.JApiImplementedInterface;
+import japicmp.model.JApiMethod;
+import japicmp.model.JApiParameter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Runs japicmp on the published jars and reports source and binary incompatibilities in the release's exported API. */
+public final class ApiCheck implements Check {
+    /** The dependencies of the Spring Boot starter, which the CLI's jar does not contain. */
+    private static final Pattern UNAVAILABLE_CLASSES = Pattern.compile("org\\.springframework\\..*");
+
+    @Override
+    public Result run(Build release, Build current, Sandbox sandbox) throws IOException {
+        List<JApiClass> classes = compare(release, current);
+        ReleasedTypes types = new ReleasedTypes(release, classes);
+        List<JApiClass> exported = classes.stream().filter(types::isExported).toList();
+        List<String> problems = new ArrayList<>();
+        exported.forEach(type -> problems.addAll(incompatibilities(type, types)));
+        if (exported.isEmpty()) {
+            problems.add("the release exports no type");
+        }
+        return new Result(exported.size() + " exported types", problems);
+    }
+
+    private static List<JApiClass> compare(Build release, Build current) throws IOException {
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        options.setAccessModifier(AccessModifier.PROTECTED);
+        options.setNoAnnotations(true);
+        options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+        options.setOldClassPath(classPath(release));
+        options.setNewClassPath(classPath(current));
+        options.getIgnoreMissingClasses().setIgnoreMissingClassRegularExpression(List.of(UNAVAILABLE_CLASSES));
+        return new JarArchiveComparator(options).compare(archives(release), archives(current));
+    }
+
+    private static List<String> classPath(Build build) throws IOException {
+        return Stream.concat(build.publishedJars().stream(), Stream.of(build.cliJar()))
+                .map(Object::toString)
+                .toList();
+    }
+
+    private static List<JApiCmpArchive> archives(Build build) throws IOException {
+        return build.publishedJars().stream()
+                .map(jar -> new JApiCmpArchive(jar.toFile(), build.name()))
+                .toList();
+    }
+
+    /** Skips released supertypes and members that name an internal type, so that internal types can be renamed. */
+    private static List<String> incompatibilities(JApiClass type, ReleasedTypes types) {
+        String name = type.getFullyQualifiedName();
+        List<String> problems = new ArrayList<>(describe(name, type));
+        if (type.getNewClass().isEmpty()) {
+            return problems;
+        }
+        if (type.getSuperclass()
+                .getOldSuperclassName()
+                .filter(types::isInternal)
+                .isEmpty()) {
+            problems.addAll(describe(name + ", superclass", type.getSuperclass()));
+        }
+        for (JApiImplementedInterface implemented : type.getInterfaces()) {
+            if (!types.isInternal(implemented.getFullyQualifiedName())) {
+                problems.addAll(describe(name + ", interface " + implemented.getFullyQualifiedName(), implemented));
+            }
+        }
+        for (JApiField field : type.getFields()) {
+            if (field.getType().getOldTypeOptional().filter(types::isInternal).isEmpty()) {
+                problems.addAll(describe(name + "#" + field.getName(), field));
+            }
+        }
+        type.getConstructors().forEach(constructor -> problems.addAll(incompatibilities(name, constructor, types)));
+        type.getMethods().forEach(method -> problems.addAll(incompatibilities(name, method, types)));
+        return problems;
+    }
+
+    private static List<String> incompatibilities(String typeName, JApiBehavior member, ReleasedTypes types) {
+        List<String> parameters =
+                member.getParameters().stream().map(JApiParameter::getType).toList();
+        List<JApiCompatibility> parts = new ArrayList<>(member.getParameters());
+        parts.add(member);
+        boolean namesInternalType = parameters.stream().anyMatch(types::isInternal);
+        if (member instanceof JApiMethod method) {
+            parts.add(method.getReturnType());
+            namesInternalType |= types.isInternal(method.getReturnType().getOldReturnType());
+        }
+        if (namesInternalType && member.getChangeStatus() != JApiChangeStatus.NEW) {
+            return List.of();
+        }
+        String signature = typeName + "#" + member.getName() + "(" + String.join(", ", parameters) + ")";
+        return parts.stream()
+                .flatMap(part -> describe(signature, part).stream())
+                .toList();
+    }
+
+    private static List<String> describe(String name, JApiCompatibility element) {
+        return element.getCompatibilityChanges().stream()
+                .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
+                // Giving an abstract method a default body is compatible, although japicmp reports it.
+                .filter(change -> change.getType() != JApiCompatibilityChangeType.METHOD_ABSTRACT_NOW_DEFAULT)
+                .map(change -> name + ": " + change.getType())
+                .toList();
+    }
+}

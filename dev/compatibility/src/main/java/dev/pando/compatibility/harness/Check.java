@@ -1,0 +1,17 @@
+package dev.pando.compatibility.harness;
+
+import java.util.List;
+
+/** One comparison of the current build with a release. A check that throws has failed. */
+@FunctionalInterface
+public interface Check {
+    Result run(Build release, Build current, Sandbox sandbox) throws Exception;
+
+    /**
+     * The outcome of a check.
+     *
+     * @param summary what was compared, with counts
+     * @param problems the incompatibilities; empty if the check passed
+     */
+    record Result(String summary, List<String> problems) {}
+}

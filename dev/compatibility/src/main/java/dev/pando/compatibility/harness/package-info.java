@@ -1,0 +1,5 @@
+/** What the checks share: builds, child processes, running members and HTTP requests. */
+@NullMarked
+package dev.pando.compatibility.harness;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,156 @@
+package dev.pando.compatibility.programs;
+
+import static dev.pando.compatibility.programs.StoredData.LISTEN;
+import static dev.pando.compatibility.programs.StoredData.digest;
+import static dev.pando.compatibility.programs.StoredData.payload;
+
+import dev.pando.Appended;
+import dev.pando.ClientSession;
+import dev.pando.Entry;
+import dev.pando.Member;
+import dev.pando.PandoClient;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.Replay;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Writes or reads a raw log, and prints its content. Arguments: the action and the scenario's directory.
+ *
+ * <p>{@code write} leaves a whole log and a backup of it; {@code write-compacted} leaves a snapshot and entries after
+ * it. {@code read} resumes the data directory; {@code restore} starts a new cluster from the backup.
+ */
+public final class LogData {
+    private static final int BATCH = 100;
+
+    private final Path directory;
+    private final List<String> content = new ArrayList<>();
+
+    private LogData(Path directory) {
+        this.directory = directory;
+    }
+
+    public static void main(String[] args) throws IOException {
+        LogData data = new LogData(Path.of(args[1]));
+        switch (args[0]) {
+            case "write" -> data.writeWithBackup();
+            case "write-compacted" -> data.writeCompacted();
+            case "read" -> data.read();
+            case "restore" -> data.restore();
+            default -> throw new IllegalArgumentException("Unknown action: " + args[0]);
+        }
+    }
+
+    private void writeWithBackup() throws IOException {
+        Member member = options(StoredData.dataDirectory(directory)).start(LISTEN);
+        appendInSession(member);
+        append(member, 1);
+        try (PandoClient client = PandoClient.connect(List.of(member.self().address()));
+                OutputStream out = Files.newOutputStream(backupFile())) {
+            client.backup(out);
+        }
+        StoredData.reportAndAwaitKill(content);
+    }
+
+    private void writeCompacted() throws IOException {
+        Member member = options(StoredData.dataDirectory(directory)).start(LISTEN);
+        appendInSession(member);
+        Appended last = append(member, 1);
+        List<byte[]> events = payloads(1 + BATCH);
+        member.log().compact(last.index(), events);
+        content.clear();
+        content.add(snapshotLine(last.index(), last.term()));
+        events.forEach(event -> content.add(eventLine(event)));
+        append(member, 1 + 2 * BATCH);
+        StoredData.reportAndAwaitKill(content);
+    }
+
+    private void read() throws IOException {
+        try (Member member = options(StoredData.dataDirectory(directory)).resume(LISTEN)) {
+            // The stored session must recognize the retry as a duplicate. Otherwise the log gains an entry.
+            member.clientSession(Files.readString(sessionFile()))
+                    .append(1, List.of(payload(0)))
+                    .join();
+            print(member);
+        }
+    }
+
+    private void restore() {
+        try (Member member = options(directory.resolve("restored")).restore(LISTEN, backupFile())) {
+            print(member);
+        }
+    }
+
+    private void appendInSession(Member member) throws IOException {
+        ClientSession session = member.openClientSession(Duration.ofMinutes(10)).join();
+        Files.writeString(sessionFile(), session.id());
+        Appended appended = session.append(1, List.of(payload(0))).join().get(0);
+        content.add(entryLine(appended.index(), appended.term(), payload(0)));
+    }
+
+    /** Appends a batch and returns the position of its last entry. */
+    private Appended append(Member member, int firstNumber) {
+        List<byte[]> payloads = payloads(firstNumber);
+        List<Appended> positions = member.log().appendAll(payloads);
+        for (int i = 0; i < BATCH; i++) {
+            content.add(entryLine(positions.get(i).index(), positions.get(i).term(), payloads.get(i)));
+        }
+        return positions.get(BATCH - 1);
+    }
+
+    /** Prints the snapshot and all later data entries. A new append marks the end and shows that writes still work. */
+    private static void print(Member member) {
+        long endIndex = member.log().append(new byte[0]).index();
+        try (Replay replay = member.log().listenFromSnapshot()) {
+            replay.snapshot().ifPresent(snapshot -> {
+                System.out.println(snapshotLine(snapshot.index(), snapshot.term()));
+                snapshot.forEach(event -> System.out.println(eventLine(event)));
+            });
+            for (Entry entry : replay.entries()) {
+                if (entry.index() == endIndex) {
+                    break;
+                }
+                if (entry.kind() == Entry.Kind.DATA) {
+                    System.out.println(entryLine(entry.index(), entry.term(), entry.payload()));
+                }
+            }
+        }
+    }
+
+    private static List<byte[]> payloads(int firstNumber) {
+        return IntStream.range(firstNumber, firstNumber + BATCH)
+                .mapToObj(StoredData::payload)
+                .toList();
+    }
+
+    private static String snapshotLine(long index, long term) {
+        return "snapshot up to " + index + " of term " + term;
+    }
+
+    private static String eventLine(byte[] event) {
+        return "snapshot event: " + digest(event);
+    }
+
+    private static String entryLine(long index, long term, byte[] payload) {
+        return "entry " + index + " of term " + term + ": " + digest(payload);
+    }
+
+    private static RaftOptions options(Path data) {
+        return Raft.options().dataDir(data).segmentBytes(StoredData.SEGMENT_BYTES);
+    }
+
+    private Path sessionFile() {
+        return directory.resolve("session");
+    }
+
+    private Path backupFile() {
+        return directory.resolve("backup");
+    }
+}

@@ -1,0 +1,64 @@
+package dev.pando.compatibility.storage;
+
+import dev.pando.compatibility.harness.Build;
+import dev.pando.compatibility.harness.Check;
+import dev.pando.compatibility.harness.Child;
+import dev.pando.compatibility.harness.Sandbox;
+import dev.pando.compatibility.harness.Transcripts;
+import dev.pando.compatibility.programs.LogData;
+import dev.pando.compatibility.programs.RecipeData;
+import dev.pando.compatibility.programs.StoredData;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Has the release write data and be killed, then compares what the current build reads with what was acknowledged. */
+public final class StoredDataCheck implements Check {
+    /** A program, its action that writes, and its action that reads the result. */
+    private record Scenario(String name, Class<?> program, String write, String read) {}
+
+    private static final List<Scenario> SCENARIOS = List.of(
+            new Scenario("log", LogData.class, "write", "read"),
+            new Scenario("compacted-log", LogData.class, "write-compacted", "read"),
+            new Scenario("backup", LogData.class, "write", "restore"),
+            new Scenario("recipes", RecipeData.class, "write", "read"));
+
+    @Override
+    public Result run(Build release, Build current, Sandbox sandbox) throws InterruptedException {
+        List<String> counts = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (Scenario scenario : SCENARIOS) {
+            try {
+                Path directory = Files.createDirectory(sandbox.path(scenario.name()));
+                List<String> acknowledged = readUntilWrittenAndKill(
+                        sandbox.program(release, scenario.program(), List.of(scenario.write(), directory.toString())));
+                counts.add(scenario.name() + " " + acknowledged.size());
+                sandbox.pando(
+                                current,
+                                List.of(
+                                        "verify",
+                                        StoredData.dataDirectory(directory).toString()))
+                        .finishSuccessfully();
+                List<String> read = sandbox.program(
+                                current, scenario.program(), List.of(scenario.read(), directory.toString()))
+                        .finishSuccessfully();
+                Transcripts.difference(acknowledged, read)
+                        .ifPresent(difference -> problems.add(scenario.name() + ": " + difference));
+            } catch (IOException e) {
+                problems.add(scenario.name() + ": " + e.getMessage());
+            }
+        }
+        return new Result("stored items: " + String.join(", ", counts), problems);
+    }
+
+    private static List<String> readUntilWrittenAndKill(Child writer) throws IOException, InterruptedException {
+        List<String> acknowledged = new ArrayList<>();
+        for (String line = writer.line(); !line.equals(StoredData.WRITTEN); line = writer.line()) {
+            acknowledged.add(line);
+        }
+        writer.kill();
+        return acknowledged;
+    }
+}

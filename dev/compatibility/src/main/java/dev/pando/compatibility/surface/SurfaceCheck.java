@@ -1,0 +1,29 @@
+package dev.pando.compatibility.surface;
+
+import dev.pando.compatibility.harness.Build;
+import dev.pando.compatibility.harness.Check;
+import dev.pando.compatibility.harness.Sandbox;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Collects the surface of both builds in the same way, and reports what the current build has lost. */
+public final class SurfaceCheck implements Check {
+    @Override
+    public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
+        Surface released = collect(release, sandbox);
+        JsonKeys.addWrittenKeys(release.cliJar(), released);
+        Surface present = collect(current, sandbox);
+        JsonKeys.addPossibleKeys(current.cliJar(), present);
+        Files.write(sandbox.path("released-surface.txt"), released.lines());
+        return new Result(released.summary(), released.breaksIn(present));
+    }
+
+    private static Surface collect(Build build, Sandbox sandbox) throws IOException, InterruptedException {
+        Surface surface = new Surface();
+        JarMetadata.add(build, surface);
+        Path directory = Files.createDirectory(sandbox.path(build.name()));
+        new Tour(sandbox, build, directory, surface).run();
+        return surface;
+    }
+}

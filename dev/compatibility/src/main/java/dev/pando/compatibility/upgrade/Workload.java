@@ -1,0 +1,23 @@
+package dev.pando.compatibility.upgrade;
+
+import dev.pando.compatibility.harness.Http;
+import java.io.IOException;
+import java.util.List;
+
+/** What a cluster stores while it is upgraded, and how that is read back. Writes are lines of "index payload". */
+public interface Workload {
+    /** The first argument of the load program. */
+    String target();
+
+    /** Options that every member needs for this workload. */
+    List<String> memberOptions();
+
+    /** Blocks until the member itself has applied the acknowledged write. */
+    void awaitWrite(Http member, String write) throws IOException, InterruptedException;
+
+    /** Whether the member has yet to store something that the next build should be tested on. */
+    boolean needsMoreWrites(Http member) throws IOException, InterruptedException;
+
+    /** Reads all writes from the member's own state, in order. The load has stopped. */
+    List<String> read(Http member) throws IOException, InterruptedException;
+}

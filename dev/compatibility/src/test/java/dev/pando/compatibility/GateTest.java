@@ -1,0 +1,64 @@
+package dev.pando.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.compatibility.harness.Check;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class GateTest {
+    private static final Check PASSES = (release, current, sandbox) -> new Check.Result("fine", List.of());
+
+    private final StringWriter output = new StringWriter();
+
+    @TempDir
+    Path work;
+
+    @Test
+    void runsEveryCheckAgainstEveryRelease() {
+        assertThat(gate(Map.of("a", PASSES, "b", PASSES), "--release=one", "--release=two"))
+                .isZero();
+        assertThat(output.toString())
+                .contains("PASS a against one", "PASS a against two", "PASS b against one", "PASS b against two");
+    }
+
+    @Test
+    void failsIfACheckFindsAProblemAndStillRunsTheOthers() {
+        Check finds = (release, current, sandbox) -> new Check.Result("", List.of("lost a flag"));
+
+        assertThat(gate(Map.of("a", finds, "b", PASSES), "--release=one")).isEqualTo(1);
+        assertThat(output.toString()).contains("FAIL a", "lost a flag", "PASS b");
+    }
+
+    @Test
+    void failsIfACheckThrows() {
+        Check throwsError = (release, current, sandbox) -> {
+            throw new IOException("no member");
+        };
+
+        assertThat(gate(Map.of("a", throwsError), "--release=one")).isEqualTo(1);
+        assertThat(output.toString()).contains("FAIL a", "no member");
+    }
+
+    @Test
+    void failsIfThereIsNothingToRun() {
+        assertThat(gate(Map.of("a", PASSES))).isEqualTo(2);
+        assertThat(gate(Map.of(), "--release=one")).isEqualTo(2);
+        assertThat(gate(Map.of("a", PASSES), "--release=one", "misspelled")).isEqualTo(2);
+    }
+
+    private int gate(Map<String, Check> checks, String... arguments) {
+        List<String> all = new ArrayList<>(List.of("--current=current", "--work=" + work));
+        all.addAll(List.of(arguments));
+        PrintWriter out = new PrintWriter(output, true);
+        return new CommandLine(new Gate(checks, out)).setErr(out).execute(all.toArray(String[]::new));
+    }
+}
