@@ -20,7 +20,8 @@ public interface Disk {
     int BLOCK_BYTES = 4096;
 
     /**
-     * Creates a folder and those above it where they are missing, durably.
+     * Creates a folder and those above it where they are missing, durably. Also completes an earlier call whose process
+     * was killed: a folder that such a call created is durable when this call returns.
      *
      * @throws java.nio.file.FileAlreadyExistsException if something that is no folder has the name
      */

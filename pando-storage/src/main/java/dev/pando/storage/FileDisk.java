@@ -42,13 +42,18 @@ public final class FileDisk implements Disk {
     @Override
     public void createDirectories(Path directory) throws IOException {
         Deque<Path> missing = new ArrayDeque<>();
-        for (@Nullable Path p = directory.toAbsolutePath().normalize();
-                p != null && !Files.exists(p);
-                p = p.getParent()) {
-            missing.push(p);
+        Path existing = directory.toAbsolutePath().normalize();
+        while (existing != null && !Files.exists(existing)) {
+            missing.push(existing);
+            existing = existing.getParent();
         }
         if (missing.isEmpty() && !Files.isDirectory(directory)) {
             throw new FileAlreadyExistsException(directory.toString());
+        }
+        // Each directory is made durable before the next one is created, so a process that was killed in this method
+        // can have left only the deepest existing directory unsynced.
+        if (existing != null) {
+            syncParentOfExisting(existing);
         }
         for (Path folder : missing) {
             try {
@@ -60,6 +65,17 @@ public final class FileDisk implements Disk {
             if (parent != null) {
                 syncDirectory(parent);
             }
+        }
+    }
+
+    /**
+     * Makes the name of an existing directory durable. Skips a parent that is read-only, where Pando cannot have
+     * created the directory, or unreadable, which cannot be opened for an fsync. Both are valid above a data directory.
+     */
+    private void syncParentOfExisting(Path directory) throws IOException {
+        Path parent = directory.getParent();
+        if (parent != null && Files.isWritable(parent) && Files.isReadable(parent)) {
+            syncDirectory(parent);
         }
     }
 
