@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** When a member that could not be reached is tried again. */
+/** When connections to other members are retried, and which of them are used. */
 final class LinksTest {
     private static final long SECOND = 1_000_000_000;
     private static final MemberId SELF = new MemberId(1, 0);
@@ -29,6 +29,7 @@ final class LinksTest {
     private final ManualLoop loop = new ManualLoop();
     private final List<Attempt> attempts = new ArrayList<>();
     private final Links links = new Links(new OneOther(), new Processes());
+    private int clusterLevel = 1;
 
     /** A connection that is being opened, or is open. */
     private static final class Attempt implements Connection {
@@ -106,12 +107,12 @@ final class LinksTest {
 
         @Override
         public int level() {
-            return 1;
+            return clusterLevel;
         }
 
         @Override
         public int committedLevel() {
-            return 1;
+            return clusterLevel;
         }
 
         @Override
@@ -201,5 +202,27 @@ final class LinksTest {
         loop.runUntil(loop.nanoTime() + SECOND);
         assertThat(attempts).hasSize(3);
         assertThat(links.isOpen(OTHER.id())).isTrue();
+    }
+
+    @Test
+    void aDialledConnectionIsNotUsedIfTheLevelRoseDuringItsHandshake() {
+        links.connectTo(List.of(OTHER));
+        clusterLevel = WELCOME.level() + 1;
+
+        last().handler.opened(last(), WELCOME);
+
+        assertThat(links.isOpen(OTHER.id())).isFalse();
+    }
+
+    @Test
+    void anAcceptedConnectionIsNotUsedIfTheLevelRoseDuringItsHandshake() {
+        Packet packet = new Packet.Status(1, false);
+        clusterLevel = 2;
+
+        links.inboundOpened(OTHER.id(), 7, 1, new Attempt("back", NO_HANDLER));
+        assertThat(links.sendEitherWay(OTHER.id(), packet)).isFalse();
+
+        links.inboundOpened(OTHER.id(), 7, 2, new Attempt("back", NO_HANDLER));
+        assertThat(links.sendEitherWay(OTHER.id(), packet)).isTrue();
     }
 }
