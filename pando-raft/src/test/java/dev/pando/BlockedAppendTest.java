@@ -1,0 +1,75 @@
+package dev.pando;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An append that is blocked on {@code maxPendingBytes} when its thread is interrupted or the member is closed. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class BlockedAppendTest {
+    private static final int MAX_PENDING_BYTES = 64 << 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    @TempDir
+    private Path dir;
+
+    private final CompletableFuture<Failure> failure = new CompletableFuture<>();
+    private Member member;
+    private Thread appender;
+
+    private record Failure(boolean mayHaveTakenEffect, boolean isInterrupted) {}
+
+    private RaftOptions options(String name) {
+        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(1 << 20).maxPendingBytes(MAX_PENDING_BYTES);
+    }
+
+    @BeforeEach
+    void blockAnAppend() {
+        member = options("a").start("127.0.0.1:0");
+        options("b").join("127.0.0.1:0", List.of(member.self().address())).close(); // nothing commits from here on
+        assertThat(member.log().appendAsync(new byte[MAX_PENDING_BYTES])).isNotDone();
+
+        appender = new Thread(this::append, "appender");
+        appender.setDaemon(true);
+        appender.start();
+        while (appender.getState() != Thread.State.TIMED_WAITING) {
+            assertThat(failure).isNotDone();
+            Thread.onSpinWait();
+        }
+    }
+
+    private void append() {
+        try {
+            member.log().append(new byte[1], Duration.ofMinutes(10));
+        } catch (RaftException e) {
+            failure.complete(new Failure(e.mayHaveTakenEffect(), Thread.interrupted()));
+        }
+    }
+
+    @AfterEach
+    void close() {
+        member.close();
+    }
+
+    @Test
+    void anInterruptFailsItAsSafeToRetryAndKeepsTheInterruptStatus() {
+        appender.interrupt();
+
+        assertThat(failure).succeedsWithin(TIMEOUT).isEqualTo(new Failure(false, true));
+    }
+
+    @Test
+    void closingTheMemberFailsItAsSafeToRetry() {
+        member.close();
+
+        assertThat(failure).succeedsWithin(TIMEOUT).isEqualTo(new Failure(false, false));
+    }
+}
