@@ -16,7 +16,12 @@ final class Catalogue {
                     StorageMutants.ALL,
                     SnapshotMutants.ALL,
                     MachineMutants.ALL,
-                    RuntimeMutants.ALL)
+                    RuntimeMutants.ALL,
+                    FsyncMutants.ALL,
+                    JointQuorumMutants.ALL,
+                    RemoteCallerMutants.ALL,
+                    ConnectionMutants.ALL,
+                    LimitMutants.ALL)
             .flatMap(List::stream)
             .toList();
 

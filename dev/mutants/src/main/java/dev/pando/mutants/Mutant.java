@@ -14,36 +14,38 @@ import java.util.regex.Pattern;
  * <p>The compiler copies a constant into the classes that use it, and only the edited files are compiled: an edit of a
  * constant that other files use has no effect there.
  *
- * @param name begins with the row that it belongs to: of the list of pitfalls, or P and the number of a bug that simulation
- *     found in Pando (docs/testing.md)
- * @param rows of these lists, at least one
+ * @param name begins with the mutant's row, if it has one: a row of the list of pitfalls, or P and the number of a bug
+ *     that simulation found in Pando (docs/testing.md)
+ * @param rows of these lists; empty for a mutant that guards a gap in the tests rather than a known bug
  * @param breaks one sentence: what no longer holds
  * @param edits of the sources, at least one
  * @param catchers who may be asked
  * @param note why not all of them are; empty if all are
  */
 record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, Set<Catcher> catchers, String note) {
-    private static final Pattern NAME = Pattern.compile("[slp]\\d+(-[a-z0-9]+)+");
+    private static final Pattern NAME = Pattern.compile("[a-z0-9]+(-[a-z0-9]+)+");
+    private static final Pattern ROW = Pattern.compile("[SLP]\\d+");
 
     Mutant {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "A mutant's name is a row and words, such as s13-commits-early: " + name);
+                    "A mutant's name is lower-case words joined by hyphens, such as s13-commits-early: " + name);
         }
         rows = List.copyOf(rows);
         edits = List.copyOf(edits);
         catchers = Collections.unmodifiableSet(EnumSet.copyOf(catchers));
     }
 
-    /** A mutant of the row that its name begins with, which everybody may catch. */
+    /** A mutant that every catcher may try. If its name begins with a row, it belongs to that row. */
     static Mutant of(String name, String breaks, Edit... edits) {
-        String row = name.substring(0, name.indexOf('-')).toUpperCase(Locale.ROOT);
+        String prefix = name.split("-", 2)[0].toUpperCase(Locale.ROOT);
+        List<String> rows = ROW.matcher(prefix).matches() ? List.of(prefix) : List.of();
         List<Edit> all = List.of(edits);
         Set<Catcher> catchers = EnumSet.of(Catcher.SIMULATION, Catcher.SCENARIOS, Catcher.RULE_TESTS);
         if (all.stream().allMatch(edit -> edit.module() == SourceModule.CORE)) {
             catchers.add(Catcher.EXPLORATION);
         }
-        return new Mutant(name, List.of(row), breaks, all, catchers, "");
+        return new Mutant(name, rows, breaks, all, catchers, "");
     }
 
     /** Belongs to other rows too. */
@@ -62,6 +64,9 @@ record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, S
     Set<SourceModule> modules() {
         EnumSet<SourceModule> modules = EnumSet.noneOf(SourceModule.class);
         edits.forEach(edit -> modules.add(edit.module()));
+        if (modules.contains(SourceModule.STORAGE)) {
+            modules.add(SourceModule.RAFT); // has the tests that observe fsyncs on the real disk
+        }
         return modules;
     }
 }

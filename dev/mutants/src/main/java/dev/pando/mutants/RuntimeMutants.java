@@ -22,6 +22,10 @@ final class RuntimeMutants {
                             RAFT.edit("runtime/TermPoll", "reply.commitIndex() > lastIndex", "reply.commitIndex() > 0"))
                     .ruleTestsAlone("It takes a candidate that a leader does not hear of, with that very vote."),
             Mutant.of(
+                    "restored-vote-takes-no-term-from-the-poll",
+                    "A lost vote is restored in the term of the last log entry, not in the term that the peers report.",
+                    RAFT.edit("runtime/Mending", "repair.restoreVote(poll.term(),", "repair.restoreVote(0,")),
+            Mutant.of(
                     "s16-runtime-reports-before-the-write",
                     "The rules are told that something is durable when it is asked for.",
                     RAFT.edit("runtime/LogWriter", """

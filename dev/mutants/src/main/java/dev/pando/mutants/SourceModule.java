@@ -8,6 +8,7 @@ import java.util.List;
 enum SourceModule {
     CORE("pando-core", "dev/pando/core"),
     STORAGE("pando-storage", "dev/pando/storage"),
+    TRANSPORT("pando-transport", "dev/pando/transport"),
     RAFT("pando-raft", "dev/pando"),
     /** Nobody mutates it: its tests are the scenarios that mutants of the others are put to. */
     TESTKIT("pando-testkit", "dev/pando/testkit");

@@ -1,0 +1,48 @@
+package dev.pando.mutants;
+
+import static dev.pando.mutants.SourceModule.RAFT;
+
+import java.util.List;
+
+/** Mutants that show only when a limit coincides with another event, such as a snapshot install or a close. */
+final class LimitMutants {
+    private LimitMutants() {}
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of(
+                    "installed-sessions-are-counted-twice",
+                    "The session limit still counts the sessions that a snapshot replaced.",
+                    RAFT.edit("runtime/SessionTable", "clientSessions = 0;", "")),
+            Mutant.of(
+                            "close-leaves-those-who-wait-for-room",
+                            "Closing a loop does not release the threads that are blocked on its queue limit.",
+                            RAFT.edit("runtime/ThreadLoop", """
+                            wakeThread();
+                            room.signalAll();
+                            """, "wakeThread();"))
+                    .ruleTestsAlone("Simulation does not use threads."),
+            Mutant.of(
+                            "interrupt-bypasses-queue-limit",
+                            "An interrupted thread exceeds a loop's queue limit and loses its interrupt status.",
+                            RAFT.edit(
+                                    "runtime/ThreadLoop",
+                                    "room.awaitUninterruptibly();",
+                                    "try { room.await(); } catch (InterruptedException e) { break; }"))
+                    .ruleTestsAlone("Simulation does not use threads."),
+            Mutant.of(
+                            "blocked-append-swallows-interrupt",
+                            "An append that is blocked on the pending-bytes limit clears the interrupt status.",
+                            RAFT.edit(
+                                    "runtime/LocalLog",
+                                    """
+                            Thread.currentThread().interrupt();
+                            throw new NotDoneException(
+                            "The thread was interrupted while it waited for room
+                            """,
+                                    "throw new NotDoneException(\"The thread was interrupted while it waited for room"))
+                    .ruleTestsAlone("Simulation does not use threads."),
+            Mutant.of(
+                    "transfer-queues-appends-without-limit",
+                    "A leader queues any amount of appends during a leadership transfer.",
+                    RAFT.edit("runtime/Appends", "waitingBytes + bytes > MAX_WAITING_BYTES", "false")));
+}
