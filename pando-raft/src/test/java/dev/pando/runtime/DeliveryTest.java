@@ -49,15 +49,19 @@ final class DeliveryTest {
                 default -> throw new AssertionError(method);
             });
 
-    private final Delivery delivery = new Delivery(
-            loop,
-            store,
-            (failure, again) -> {
-                throw new AssertionError(failure);
-            },
-            broken -> {
-                throw new AssertionError(broken);
-            });
+    private Delivery delivery = newDelivery();
+
+    private Delivery newDelivery() {
+        return new Delivery(
+                loop,
+                store,
+                (failure, again) -> {
+                    throw new AssertionError(failure);
+                },
+                broken -> {
+                    throw new AssertionError(broken);
+                });
+    }
 
     private List<LogEntry> read(long from, long to, int maxBytes) {
         reads++;
@@ -194,6 +198,7 @@ final class DeliveryTest {
     @Test
     void whoeverLagsNoEntryIsLostOrRepeated() {
         for (int seed = 0; seed < 200; seed++) {
+            delivery = newDelivery();
             SplittableRandom random = new SplittableRandom(seed);
             int maxCredit = 1 << random.nextInt(8);
             int maxTasks = 1 << random.nextInt(6);
@@ -220,10 +225,9 @@ final class DeliveryTest {
             listeners.forEach(listener -> listener.credit(LOG.size()));
             runAll();
             for (Listening listener : listeners) {
-                // isEqualTo takes linear time; containsExactlyElementsOf takes quadratic time.
-                assertThat(listener.all().stream().map(LogEntry::index).toList())
+                assertThat(listener.all().stream().mapToLong(LogEntry::index))
                         .as("seed " + seed)
-                        .isEqualTo(LongStream.rangeClosed(listener.from, LOG.size())
+                        .containsExactlyElementsOf(LongStream.rangeClosed(listener.from, LOG.size())
                                 .boxed()
                                 .toList());
             }
