@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One seed decides everything, runs count, and limits of the plan leave the rest of it alone. */
@@ -41,6 +42,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void everyKindOfFaultComesAbout() {
         for (FaultKind kind : FaultKind.values()) {
             SimulationOptions options = SimulationOptions.DEFAULT

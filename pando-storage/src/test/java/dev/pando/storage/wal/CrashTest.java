@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -59,6 +60,7 @@ class CrashTest {
     }
 
     @Test
+    @Tag("slow")
     void s12_s18_s27_l9_nothing_acknowledged_is_lost_and_nothing_cut_returns() {
         Map<End, Integer> ends = new EnumMap<>(End.class);
         Map<Tried, Integer> tried = new EnumMap<>(Tried.class);

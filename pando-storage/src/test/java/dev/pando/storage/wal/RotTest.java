@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bits that flip, and files that are cut off, lost or misplaced: never wrong data, and a refusal says where. */
@@ -52,6 +53,7 @@ class RotTest {
     }
 
     @Test
+    @Tag("slow")
     void s25_any_flipped_bit_in_a_log_that_was_closed_is_refused_or_does_no_harm() throws IOException {
         Damage.Stored stored = Damage.log(true);
         HardState hardState = hardStateOf(stored);

@@ -13,9 +13,11 @@ import dev.pando.runtime.Startup;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new cluster is made of one member's data, with a crash at every step of it. */
+@Tag("slow")
 final class RecoveryCrashTest {
     /** @return whether it came to its end */
     private static boolean recover(Machine machine, int seed) {
