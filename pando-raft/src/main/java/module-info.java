@@ -15,6 +15,14 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.client to
             dev.pando.testkit;
-    exports dev.pando.runtime to
+    exports dev.pando.client.connection to
+            dev.pando.testkit;
+    exports dev.pando.internal to
+            dev.pando.testkit;
+    exports dev.pando.runtime.bootstrap to
+            dev.pando.testkit;
+    exports dev.pando.runtime.env to
+            dev.pando.testkit;
+    exports dev.pando.runtime.local to
             dev.pando.testkit;
 }

@@ -4,9 +4,9 @@ import dev.pando.backup.BackupReader;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.runtime.LocalRecovery;
-import dev.pando.runtime.Members;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.LocalRecovery;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
 import java.io.IOException;
@@ -86,7 +86,7 @@ public final class RaftOptions {
      * @throws InvalidDataException if the data directory can't be used
      */
     public Member start(String listen) {
-        return Members.up(Startup.Intent.START, this, listen, List.of());
+        return MemberLauncher.up(MemberBootstrap.Intent.START, this, listen, List.of());
     }
 
     /**
@@ -101,7 +101,7 @@ public final class RaftOptions {
      * @throws InvalidDataException if the data directory can't be used
      */
     public Member join(String listen, List<String> via) {
-        return Members.up(Startup.Intent.JOIN, this, listen, List.copyOf(via));
+        return MemberLauncher.up(MemberBootstrap.Intent.JOIN, this, listen, List.copyOf(via));
     }
 
     /**
@@ -114,7 +114,7 @@ public final class RaftOptions {
      * @throws StartException if the address can't be used
      */
     public Member resume(String listen) {
-        return Members.up(Startup.Intent.RESUME, this, listen, List.of());
+        return MemberLauncher.up(MemberBootstrap.Intent.RESUME, this, listen, List.of());
     }
 
     /**
@@ -147,7 +147,7 @@ public final class RaftOptions {
      *     already, or can't be used. Where writing it has failed the directory has to be emptied before another try
      */
     public Member restore(String listen, Path backup) {
-        return Members.restored(this, listen, new BackupReader.Source() {
+        return MemberLauncher.restored(this, listen, new BackupReader.Source() {
             @Override
             public InputStream open() throws IOException {
                 return Files.newInputStream(backup);

@@ -35,7 +35,7 @@ final class ArchitectureTest {
                 .resideInAnyPackage("dev.pando.storage..", "dev.pando.transport..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("dev.pando", "dev.pando.runtime..", "dev.pando.client..")
+                .resideInAnyPackage("dev.pando", "dev.pando.internal..", "dev.pando.runtime..", "dev.pando.client..")
                 .check(PANDO);
         noClasses()
                 .that()
@@ -82,7 +82,7 @@ final class ArchitectureTest {
     void onlyTheFlightRecorderKnowsTheJdksFlightRecorder() {
         noClasses()
                 .that()
-                .haveNameNotMatching("dev\\.pando\\.runtime\\.FlightRecorder(\\$.*)?")
+                .haveNameNotMatching("dev\\.pando\\.runtime\\.metrics\\.JfrEventRecorder(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("jdk.jfr..")
@@ -93,7 +93,7 @@ final class ArchitectureTest {
     void aMemberTouchesFilesAndSocketsOnlyThroughDiskAndTransport() {
         noClasses()
                 .that()
-                .resideInAnyPackage("dev.pando.runtime..", "dev.pando.client..")
+                .resideInAnyPackage("dev.pando.internal..", "dev.pando.runtime..", "dev.pando.client..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.nio.channels..")
@@ -110,13 +110,13 @@ final class ArchitectureTest {
     void whatRunsOnLoopsNeitherSleepsNorReadsAClock() {
         noClasses()
                 .that()
-                .resideInAnyPackage("dev.pando.runtime..")
+                .resideInAnyPackage("dev.pando.internal..", "dev.pando.runtime..")
                 .and()
-                .doNotHaveSimpleName("ThreadLoop") // time is real here
+                .doNotHaveSimpleName("ThreadEventLoop") // time is real here
                 .and()
                 .doNotHaveSimpleName("LocalLog") // callers' threads wait here
                 .and()
-                .doNotHaveSimpleName("PendingRoom") // and here
+                .doNotHaveSimpleName("PendingBytesLimiter") // and here
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()

@@ -1,5 +1,7 @@
 package dev.pando.cli;
 
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
@@ -15,13 +17,13 @@ import picocli.CommandLine.Spec;
                     + " ~/.zshrc, after `autoload -U +X compinit && compinit`."
         })
 final class CompletionCommand implements Callable<Integer> {
-    private final Environment environment;
+    private final CliContext environment;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    CompletionCommand(Environment environment) {
+    CompletionCommand(CliContext environment) {
         this.environment = environment;
     }
 

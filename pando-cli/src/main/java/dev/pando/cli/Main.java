@@ -1,12 +1,29 @@
 package dev.pando.cli;
 
-import dev.pando.cli.bench.BenchCommand;
-import dev.pando.cli.bench.JoinBenchCommand;
-import dev.pando.cli.bench.SnapshotBenchCommand;
-import dev.pando.cli.chaos.ChaosCommand;
-import dev.pando.cli.demo.DemoCommand;
-import dev.pando.cli.sim.ExploreCommand;
-import dev.pando.cli.sim.SimCommand;
+import dev.pando.cli.lab.bench.BenchCommand;
+import dev.pando.cli.lab.bench.JoinBenchCommand;
+import dev.pando.cli.lab.bench.SnapshotBenchCommand;
+import dev.pando.cli.lab.chaos.ChaosCommand;
+import dev.pando.cli.lab.demo.DemoCommand;
+import dev.pando.cli.lab.sim.ExploreCommand;
+import dev.pando.cli.lab.sim.SimCommand;
+import dev.pando.cli.member.MemberCommand;
+import dev.pando.cli.offline.DumpCommand;
+import dev.pando.cli.offline.RecoverCommand;
+import dev.pando.cli.offline.RepairCommand;
+import dev.pando.cli.offline.VerifyCommand;
+import dev.pando.cli.remote.AppendCommand;
+import dev.pando.cli.remote.BackupCommand;
+import dev.pando.cli.remote.LeaveCommand;
+import dev.pando.cli.remote.MembersCommand;
+import dev.pando.cli.remote.ReconfigureCommand;
+import dev.pando.cli.remote.RemoveCommand;
+import dev.pando.cli.remote.StatusCommand;
+import dev.pando.cli.remote.TailCommand;
+import dev.pando.cli.remote.TransferCommand;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ErrorReport;
+import dev.pando.cli.support.ExitCode;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -50,16 +67,16 @@ public final class Main implements Runnable {
     private Main() {}
 
     public static void main(String[] args) {
-        System.exit(execute(Environment.ofThisProcess(), args));
+        System.exit(execute(CliContext.ofThisProcess(), args));
     }
 
     /** Runs a command, and gives the program's exit code back. */
-    static int execute(Environment environment, String... args) {
+    static int execute(CliContext environment, String... args) {
         return commandLine(environment).execute(args);
     }
 
     /** All commands with their options: also what documentation and completion are made of. */
-    public static CommandLine commandLine(Environment environment) {
+    public static CommandLine commandLine(CliContext environment) {
         CommandLine commands = new CommandLine(new Main())
                 .addSubcommand(new MemberCommand.Start(environment))
                 .addSubcommand(new MemberCommand.Resume(environment))
@@ -92,7 +109,7 @@ public final class Main implements Runnable {
     }
 
     /** Has commands print, fail and explain themselves like all others. */
-    static CommandLine prepared(CommandLine commands, Environment environment) {
+    static CommandLine prepared(CommandLine commands, CliContext environment) {
         commands.setOut(writer(environment.out()))
                 .setErr(writer(environment.err()))
                 .setUsageHelpWidth(HELP_COLUMNS)
@@ -118,7 +135,7 @@ public final class Main implements Runnable {
         command.getSubcommands().values().stream().distinct().forEach(Main::addWhatAllHave); // some have two names
     }
 
-    private static int misused(ParameterException error, Environment environment) {
+    private static int misused(ParameterException error, CliContext environment) {
         String command = name(error.getCommandLine());
         String message = String.valueOf(error.getMessage()).strip().replaceAll("\\s*\\R\\s*", " ");
         String sentence = message.endsWith(".") ? message.substring(0, message.length() - 1) : message;
@@ -139,9 +156,9 @@ public final class Main implements Runnable {
         return similar.isEmpty() ? "; " : ". Did you mean `" + String.join("` or `", similar) + "`? ";
     }
 
-    private static int failed(Exception error, CommandLine command, Environment environment) {
+    private static int failed(Exception error, CommandLine command, CliContext environment) {
         environment.out().flush();
-        Failure failure = Failure.of(error);
+        ErrorReport failure = ErrorReport.of(error);
         environment.err().println(name(command) + ": " + failure.message());
         if (command.getParseResult().hasMatchedOption(VERBOSE)) {
             error.printStackTrace(environment.err());

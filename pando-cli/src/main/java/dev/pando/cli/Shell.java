@@ -3,6 +3,17 @@ package dev.pando.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.PandoClient;
+import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.remote.BackupCommand;
+import dev.pando.cli.remote.MembersCommand;
+import dev.pando.cli.remote.ReconfigureCommand;
+import dev.pando.cli.remote.RemoveCommand;
+import dev.pando.cli.remote.StatusCommand;
+import dev.pando.cli.remote.TailCommand;
+import dev.pando.cli.remote.TransferCommand;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
 import dev.pando.recipes.ReplicatedMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +36,7 @@ import picocli.CommandLine.Parameters;
  * that are of use here alone. For one thread.
  */
 final class Shell implements AutoCloseable {
-    private final Environment environment;
+    private final CliContext environment;
     private final ClientOptions options;
     private final String map;
     private final Map<String, String> said;
@@ -36,7 +47,7 @@ final class Shell implements AutoCloseable {
      * @param map the name of the ready map that the members may have
      * @param said options of the shell, by their names, that its commands have as well: which cluster it is
      */
-    Shell(Environment environment, ClientOptions options, String map, Map<String, String> said) {
+    Shell(CliContext environment, ClientOptions options, String map, Map<String, String> said) {
         this.said = said;
         this.environment = environment;
         this.options = options;

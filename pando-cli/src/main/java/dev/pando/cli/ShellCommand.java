@@ -1,5 +1,8 @@
 package dev.pando.cli;
 
+import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ExitCode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -37,7 +40,7 @@ final class ShellCommand implements Callable<Integer> {
     private static final String PROMPT = "pando> ";
     private static final Path HISTORY = Path.of(System.getProperty("user.home"), ".pando_history");
 
-    private final Environment environment;
+    private final CliContext environment;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -53,7 +56,7 @@ final class ShellCommand implements Callable<Integer> {
             description = "The ready map that `get`, `put` and `delete` use: as the members have it. Default: map.")
     private String map = "map";
 
-    ShellCommand(Environment environment) {
+    ShellCommand(CliContext environment) {
         this.environment = environment;
     }
 

@@ -1,7 +1,10 @@
 package dev.pando.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pando.storage.snapshot.SnapshotFiles;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.SegmentedLog;
 import dev.pando.transport.Hello;
 import java.util.concurrent.Callable;
@@ -18,12 +21,12 @@ import picocli.CommandLine.Option;
 final class VersionCommand implements Callable<Integer> {
     private static final String UNKNOWN = "unknown";
 
-    private final Environment environment;
+    private final CliContext environment;
 
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
-    VersionCommand(Environment environment) {
+    VersionCommand(CliContext environment) {
         this.environment = environment;
     }
 
@@ -39,7 +42,7 @@ final class VersionCommand implements Callable<Integer> {
             node.put("system", system);
             node.putObject("formats")
                     .put("log", SegmentedLog.FORMAT)
-                    .put("snapshot", SnapshotFiles.FORMAT)
+                    .put("snapshot", FileSnapshotStore.FORMAT)
                     .put("wire", Hello.LEVEL);
             environment.out().println(Json.line(node));
         } else {
@@ -48,8 +51,8 @@ final class VersionCommand implements Callable<Integer> {
             environment.out().println("Java     " + java + ", " + system);
             environment
                     .out()
-                    .println("formats  log " + SegmentedLog.FORMAT + ", snapshot " + SnapshotFiles.FORMAT + ", wire "
-                            + Hello.LEVEL);
+                    .println("formats  log " + SegmentedLog.FORMAT + ", snapshot " + FileSnapshotStore.FORMAT
+                            + ", wire " + Hello.LEVEL);
         }
         environment.out().flush();
         return ExitCode.OK.code();

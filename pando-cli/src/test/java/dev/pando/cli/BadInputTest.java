@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.pando.cli.support.PandoFacade;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @SuppressWarnings("AddressSelection") // loopback has one address
 final class BadInputTest {
-    private final Cli cli = new Cli(Library.PANDO);
+    private final Cli cli = new Cli(PandoFacade.PANDO);
 
     @TempDir
     @SuppressWarnings("NullAway.Init")

@@ -2,6 +2,8 @@ package dev.pando.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.PandoFacade;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -9,12 +11,12 @@ import java.io.PrintStream;
 
 /** Runs commands in this process and captures what they print. */
 public final class Cli {
-    private final Library library;
+    private final PandoFacade library;
     private InputStream in = new ByteArrayInputStream(new byte[0]);
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-    public Cli(Library library) {
+    public Cli(PandoFacade library) {
         this.library = library;
     }
 
@@ -35,8 +37,8 @@ public final class Cli {
     }
 
     /** What its commands have around them. */
-    public Environment environment() {
-        return new Environment(
+    public CliContext environment() {
+        return new CliContext(
                 library, in, new PrintStream(out, false, UTF_8), new PrintStream(err, true, UTF_8), false);
     }
 

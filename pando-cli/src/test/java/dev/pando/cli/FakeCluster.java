@@ -11,6 +11,7 @@ import dev.pando.RaftOptions;
 import dev.pando.Recovery;
 import dev.pando.Status;
 import dev.pando.Vitals;
+import dev.pando.cli.support.PandoFacade;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
@@ -32,7 +33,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A log in memory that commits at once, behind the library's interfaces. May be used by any thread. */
-public final class FakeCluster implements Library {
+public final class FakeCluster implements PandoFacade {
     static final ClusterId CLUSTER = new ClusterId(0xc1, 0xc2);
     static final MemberId MEMBER = new MemberId(0x1a2b3c4d_00000000L, 1);
     static final MemberId OTHER = new MemberId(0x5e6f7a8b_00000000L, 2);

@@ -12,6 +12,7 @@ import dev.pando.RaftOptions;
 import dev.pando.RemovedException;
 import dev.pando.StartException;
 import dev.pando.StorageFailedException;
+import dev.pando.cli.output.Json;
 import dev.pando.storage.CorruptLogException;
 import java.io.IOException;
 import java.nio.file.Files;

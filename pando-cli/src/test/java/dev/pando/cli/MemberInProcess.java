@@ -3,6 +3,9 @@ package dev.pando.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.PandoFacade;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,8 +30,8 @@ final class MemberInProcess implements AutoCloseable {
     private JsonNode up = Json.object();
 
     private MemberInProcess(List<String> arguments) {
-        Environment environment =
-                new Environment(Library.PANDO, input(), output(), new PrintStream(err, true, UTF_8), false);
+        CliContext environment =
+                new CliContext(PandoFacade.PANDO, input(), output(), new PrintStream(err, true, UTF_8), false);
         Thread thread = new Thread(() -> run(environment, arguments), "member-in-process");
         thread.setDaemon(true);
         thread.start();
@@ -79,7 +82,7 @@ final class MemberInProcess implements AutoCloseable {
         exitCode.orTimeout(PATIENCE_S, TimeUnit.SECONDS).join();
     }
 
-    private void run(Environment environment, List<String> arguments) {
+    private void run(CliContext environment, List<String> arguments) {
         int code = Main.execute(environment, arguments.toArray(String[]::new));
         exitCode.complete(code);
         firstLine.completeExceptionally(

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.cli.output.Json;
 import dev.pando.core.HardState;
 import dev.pando.core.Ready;
 import dev.pando.core.entry.LogEntry;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.PandoFacade;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands against real members: sockets, files and all. */
 @Timeout(120)
 final class RealMembersTest {
-    private final Cli cli = new Cli(Library.PANDO);
+    private final Cli cli = new Cli(PandoFacade.PANDO);
 
     @TempDir
     @SuppressWarnings("NullAway.Init")

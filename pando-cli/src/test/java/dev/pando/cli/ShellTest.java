@@ -3,6 +3,8 @@ package dev.pando.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.support.PandoFacade;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +67,7 @@ final class ShellTest {
     @Timeout(60)
     void getsPutsAndDeletesWhatTheMapHas(@TempDir Path data) throws Exception {
         try (MemberInProcess member = MemberInProcess.run("start", data.resolve("1"), "--map", "settings")) {
-            Cli real = new Cli(Library.PANDO);
+            Cli real = new Cli(PandoFacade.PANDO);
             String lines = "put colour 'dark green'\nget colour\ndelete colour\ndelete colour\nget colour\n";
 
             assertThat(real.in(lines.getBytes(UTF_8)).run("shell", "--via", member.address(), "--map", "settings"))

@@ -3,6 +3,7 @@ package dev.pando.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.cli.support.CliContext;
 import dev.pando.core.entry.Proposal;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
@@ -61,7 +62,7 @@ final class TailCommandTest {
     void followingShowsWhatComesAndEndsWhenNobodyReads() {
         cluster.add(Proposal.data("early".getBytes(UTF_8)));
         ReaderThatLeaves reader = new ReaderThatLeaves();
-        Environment environment = new Environment(
+        CliContext environment = new CliContext(
                 cluster, new java.io.ByteArrayInputStream(new byte[0]), reader, new PrintStream(reader), false);
 
         assertThat(Main.execute(environment, "tail", "--via", "h:1", "--follow"))

@@ -6,7 +6,20 @@ import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
-import dev.pando.order.Order;
+import dev.pando.admin.AdminOperation;
+import dev.pando.client.append.AppendCompleter;
+import dev.pando.client.append.ClientAppend;
+import dev.pando.client.append.ClientAppender;
+import dev.pando.client.append.PendingLimiter;
+import dev.pando.client.connection.ClientLoop;
+import dev.pando.client.connection.FailoverConnection;
+import dev.pando.client.connection.KnownAddresses;
+import dev.pando.client.request.AdminRequests;
+import dev.pando.client.request.LeaveRequest;
+import dev.pando.client.request.MachineQueries;
+import dev.pando.client.request.StatusRequests;
+import dev.pando.client.tail.TailBuffer;
+import dev.pando.client.tail.TailStream;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import java.util.ArrayList;
@@ -29,29 +42,29 @@ import org.jspecify.annotations.Nullable;
  * A whole client without its threads: takes what callers ask for, from any thread and without ever waiting, and does it
  * on the loop. Everything that it touches is given to it, so that it runs as well on virtual time.
  */
-final class ClientEngine implements Link.Owner {
+final class ClientEngine implements FailoverConnection.Owner {
     /** How long a client's session lives when nothing is heard of it. */
     static final long SESSION_TTL_MS = TimeUnit.MINUTES.toMillis(15);
 
     private final ClientLoop loop;
     private final Transport transport;
     private final RandomGenerator random;
-    private final Addresses addresses;
-    private final Room room;
+    private final KnownAddresses addresses;
+    private final PendingLimiter room;
 
     // Touched only on the loop.
-    private final Link link;
-    private final Outcomes outcomes;
-    private final Appends appends;
-    private final Questions questions;
-    private final Queries queries;
-    private final Orders orders;
-    private final Collection<Leaving> leavings = new ArrayList<>();
-    private @Nullable CompletableFuture<Link.Peer> connecting;
-    private long lastRequestId = Link.PING;
+    private final FailoverConnection link;
+    private final AppendCompleter outcomes;
+    private final ClientAppender appends;
+    private final StatusRequests questions;
+    private final MachineQueries queries;
+    private final AdminRequests orders;
+    private final Collection<LeaveRequest> leavings = new ArrayList<>();
+    private @Nullable CompletableFuture<FailoverConnection.Peer> connecting;
+    private long lastRequestId = FailoverConnection.PING;
 
     // Touched by any thread.
-    private final ConcurrentLinkedQueue<PendingAppend> inbox = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<ClientAppend> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDrainDue = new AtomicBoolean();
     private final Map<Long, CompletableFuture<?>> calls = new ConcurrentHashMap<>();
     private final AtomicLong lastCall = new AtomicLong();
@@ -69,24 +82,24 @@ final class ClientEngine implements Link.Owner {
             Transport transport,
             RandomGenerator random,
             Executor callbacks,
-            Addresses addresses,
-            Room room,
+            KnownAddresses addresses,
+            PendingLimiter room,
             long sessionTtlMs) {
         this.loop = loop;
         this.transport = transport;
         this.random = random;
         this.addresses = addresses;
         this.room = room;
-        this.link = new Link(loop, transport, random, addresses, this);
-        this.outcomes = new Outcomes(room, callbacks);
-        this.appends = new Appends(loop, link, random, this::nextRequestId, outcomes, sessionTtlMs);
-        this.questions = new Questions(loop, link, this::nextRequestId, addresses);
-        this.queries = new Queries(loop, link, this::nextRequestId, addresses);
-        this.orders = new Orders(loop, link, this::nextRequestId, addresses);
+        this.link = new FailoverConnection(loop, transport, random, addresses, this);
+        this.outcomes = new AppendCompleter(room, callbacks);
+        this.appends = new ClientAppender(loop, link, random, this::nextRequestId, outcomes, sessionTtlMs);
+        this.questions = new StatusRequests(loop, link, this::nextRequestId, addresses);
+        this.queries = new MachineQueries(loop, link, this::nextRequestId, addresses);
+        this.orders = new AdminRequests(loop, link, this::nextRequestId, addresses);
     }
 
     /** Connects to the first member that answers. Futures of this class complete on the loop: nothing may wait there. */
-    CompletableFuture<Link.Peer> connect(long limitNanos) {
+    CompletableFuture<FailoverConnection.Peer> connect(long limitNanos) {
         return call(connected -> {
             connecting = connected;
             ClientLoop.Timer limit = loop.schedule(
@@ -99,7 +112,7 @@ final class ClientEngine implements Link.Owner {
     }
 
     /** Room has been taken for it. */
-    void submit(PendingAppend append) {
+    void submit(ClientAppend append) {
         inbox.add(append);
         if (isDrainDue.compareAndSet(false, true)) {
             loop.execute(this::drain);
@@ -111,7 +124,7 @@ final class ClientEngine implements Link.Owner {
     }
 
     /** The caller doesn't want it any more; false if it was sent, so that it can't be withdrawn. */
-    boolean withdraw(PendingAppend append) {
+    boolean withdraw(ClientAppend append) {
         boolean isWithdrawn = append.withdraw();
         if (isWithdrawn) {
             room.giveBack(append.payload().length);
@@ -122,7 +135,7 @@ final class ClientEngine implements Link.Owner {
 
     CompletableFuture<Packet.StatusReply> status(long limitNanos) {
         return call(answer -> {
-            questions.askStatus(limitNanos, new Questions.Asker() {
+            questions.askStatus(limitNanos, new StatusRequests.Asker() {
                 @Override
                 public void told(Packet.StatusReply status) {
                     answer.complete(status);
@@ -175,12 +188,12 @@ final class ClientEngine implements Link.Owner {
     /** Has the member leave that this is connected to, or was last. */
     CompletableFuture<@Nullable Void> leave() {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> left) -> {
-            Link.Peer peer = link.peer();
+            FailoverConnection.Peer peer = link.peer();
             if (peer == null) {
                 left.completeExceptionally(new NotDoneException("The client has never been connected."));
                 return;
             }
-            Leaving leaving = new Leaving(loop, transport, random, addresses, questions, link, peer, left);
+            LeaveRequest leaving = new LeaveRequest(loop, transport, random, addresses, questions, link, peer, left);
             leavings.add(leaving);
             afterwards(left, () -> leavings.remove(leaving));
             leaving.begin();
@@ -188,7 +201,7 @@ final class ClientEngine implements Link.Owner {
     }
 
     /** Has the cluster do something to itself. */
-    CompletableFuture<@Nullable Void> order(Order order) {
+    CompletableFuture<@Nullable Void> order(AdminOperation order) {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> done) -> {
             orders.give(order, done);
             link.need();
@@ -220,7 +233,7 @@ final class ClientEngine implements Link.Owner {
 
     @Override
     public void up() {
-        CompletableFuture<Link.Peer> waiting = connecting;
+        CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
             connecting = null;
             waiting.complete(link.peer());
@@ -280,7 +293,7 @@ final class ClientEngine implements Link.Owner {
             refuseInbox(why);
             return;
         }
-        for (PendingAppend append = inbox.poll(); append != null; append = inbox.poll()) {
+        for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
             appends.add(append);
         }
         link.need();
@@ -288,7 +301,7 @@ final class ClientEngine implements Link.Owner {
     }
 
     private void endConnecting(String why) {
-        CompletableFuture<Link.Peer> waiting = connecting;
+        CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
             connecting = null;
             waiting.completeExceptionally(new NoLeaderException(why + addresses.troubles()));
@@ -322,7 +335,7 @@ final class ClientEngine implements Link.Owner {
 
     /** Not sent, and won't be. */
     private void refuseInbox(ClosedException why) {
-        for (PendingAppend append = inbox.poll(); append != null; append = inbox.poll()) {
+        for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
             if (append.withdraw()) {
                 room.giveBack(append.payload().length);
                 append.fail(why);
@@ -331,7 +344,7 @@ final class ClientEngine implements Link.Owner {
     }
 
     private @Nullable String addressOfPeer() {
-        Link.Peer peer = link.peer();
+        FailoverConnection.Peer peer = link.peer();
         return peer == null ? null : peer.address();
     }
 

@@ -15,11 +15,16 @@ import dev.pando.OverloadedException;
 import dev.pando.PandoClient;
 import dev.pando.RaftException;
 import dev.pando.Status;
+import dev.pando.admin.AdminOperation;
 import dev.pando.backup.BackupWriter;
+import dev.pando.client.append.ClientAppend;
+import dev.pando.client.append.ClientCommand;
+import dev.pando.client.append.PendingLimiter;
+import dev.pando.client.connection.KnownAddresses;
+import dev.pando.client.connection.LoopThread;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.order.Order;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
@@ -58,17 +63,17 @@ public final class RemoteClient implements PandoClient {
     private static final long END_LIMIT_MS = 5_000;
 
     private final Transport transport;
-    private final Addresses addresses;
+    private final KnownAddresses addresses;
     private final LoopThread loop;
     private final CallbackThread callbacks;
-    private final Room room = new Room(MAX_PENDING, MAX_PENDING_BYTES);
+    private final PendingLimiter room = new PendingLimiter(MAX_PENDING, MAX_PENDING_BYTES);
     private final ClientEngine engine;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** From the first member's welcome; members agree on it. */
     private volatile int maxEntryBytes;
 
-    private RemoteClient(Addresses addresses, Transport transport, RandomGenerator random) {
+    private RemoteClient(KnownAddresses addresses, Transport transport, RandomGenerator random) {
         this.transport = transport;
         this.addresses = addresses;
         String name = "pando-client-" + MADE.incrementAndGet();
@@ -86,7 +91,7 @@ public final class RemoteClient implements PandoClient {
      * @throws dev.pando.NoLeaderException if no member answers within the time limit
      */
     public static RemoteClient overTcp(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
-        Addresses addresses = new Addresses(via);
+        KnownAddresses addresses = new KnownAddresses(via);
         TcpOptions options = TcpOptions.builder().tls(tls).build();
         return connect(addresses, timeout, new TcpTransport(options), new SecureRandom());
     }
@@ -97,7 +102,8 @@ public final class RemoteClient implements PandoClient {
      * @param transport belongs to the client from now on, which closes it
      * @param random draws the session's id: no two clients may have the same one
      */
-    static RemoteClient connect(Addresses addresses, Duration timeout, Transport transport, RandomGenerator random) {
+    static RemoteClient connect(
+            KnownAddresses addresses, Duration timeout, Transport transport, RandomGenerator random) {
         RemoteClient client = new RemoteClient(addresses, transport, random);
         try {
             client.loop.start();
@@ -113,7 +119,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Appended> appendAsync(byte[] payload) {
-        PendingAppend append = PendingAppend.shared(payload);
+        ClientAppend append = ClientAppend.shared(payload);
         try {
             enter(append, Long.MAX_VALUE);
         } catch (RaftException refused) {
@@ -126,12 +132,12 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public Appended append(byte[] payload) {
-        PendingAppend append = PendingAppend.waitedFor(payload);
+        ClientAppend append = ClientAppend.waitedFor(payload);
         return submit(append, append.result(), APPEND_LIMIT_NANOS);
     }
 
     /** Submits it, and waits for what comes of it. */
-    private <T> T submit(PendingAppend append, CompletableFuture<T> answer, long limitNanos) {
+    private <T> T submit(ClientAppend append, CompletableFuture<T> answer, long limitNanos) {
         long deadline = System.nanoTime() + limitNanos;
         enter(append, limitNanos);
         engine.submit(append);
@@ -161,13 +167,13 @@ public final class RemoteClient implements PandoClient {
 
     /** Submits a command, and waits for its outcome. */
     byte[] submit(int machine, byte[] command, long limitNanos) {
-        PendingCommand pending = new PendingCommand(machine, command, true);
+        ClientCommand pending = new ClientCommand(machine, command, true);
         return submit(pending, pending.outcome(), limitNanos);
     }
 
     /** Submits a command without waiting. The outcome completes on the callback thread; cancelling it withdraws the command. */
     CompletableFuture<byte[]> submitAsync(int machine, byte[] command) {
-        PendingCommand pending = new PendingCommand(machine, command, false);
+        ClientCommand pending = new ClientCommand(machine, command, false);
         try {
             checkOpen();
             checkSize(pending);
@@ -267,7 +273,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public CompletableFuture<Void> removeAsync(MemberId member) {
         Objects.requireNonNull(member);
-        return onCallbacks(engine.order(Order.removal(member)));
+        return onCallbacks(engine.order(AdminOperation.removal(member)));
     }
 
     @Override
@@ -278,7 +284,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
         Objects.requireNonNull(wanted);
-        return onCallbacks(engine.order(Order.reconfiguration(wanted)));
+        return onCallbacks(engine.order(AdminOperation.reconfiguration(wanted)));
     }
 
     @Override
@@ -293,13 +299,13 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync() {
-        return onCallbacks(engine.order(Order.transfer(null)));
+        return onCallbacks(engine.order(AdminOperation.transfer(null)));
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
         Objects.requireNonNull(target);
-        return onCallbacks(engine.order(Order.transfer(target)));
+        return onCallbacks(engine.order(AdminOperation.transfer(target)));
     }
 
     /** The same, completed away from the loop, where nothing may wait. */
@@ -347,7 +353,7 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Takes room for it, and waits until there is some. */
-    private void enter(PendingAppend append, long limitNanos) {
+    private void enter(ClientAppend append, long limitNanos) {
         checkOpen();
         checkSize(append);
         int size = append.payload().length;
@@ -372,15 +378,15 @@ public final class RemoteClient implements PandoClient {
         }
     }
 
-    private void checkSize(PendingAppend append) {
+    private void checkSize(ClientAppend append) {
         int size = append.payload().length;
         int bound = maxEntryBytes;
         if (size > bound) {
-            throw PendingAppend.tooLarge(size, bound);
+            throw ClientAppend.tooLarge(size, bound);
         }
     }
 
-    private <T> T giveUp(PendingAppend append, CompletableFuture<T> result, String why, Exception cause) {
+    private <T> T giveUp(ClientAppend append, CompletableFuture<T> result, String why, Exception cause) {
         if (engine.withdraw(append)) {
             throw new NotDoneException(why + " It had not been sent.", cause);
         }

@@ -44,7 +44,7 @@ public final class StatusPackets {
                 requestId == 0
                         ? Packet.Vitals.NONE
                         : new Packet.Vitals(
-                                Figures.of(status.vitals()),
+                                StatusMetrics.of(status.vitals()),
                                 status.events().stream()
                                         .map(StatusPackets::packet)
                                         .toList()));
@@ -90,7 +90,7 @@ public final class StatusPackets {
                         .toList(),
                 machines(reply.machines()),
                 reply.obstacle(),
-                Figures.as(Vitals.class, reply.vitals().figures()),
+                StatusMetrics.as(Vitals.class, reply.vitals().figures()),
                 events(reply.vitals().events()));
     }
 

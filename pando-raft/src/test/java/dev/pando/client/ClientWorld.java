@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.pando.Appended;
+import dev.pando.client.append.ClientAppend;
+import dev.pando.client.append.PendingLimiter;
+import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.transport.Transport;
 import dev.pando.transport.testing.ManualScheduler;
@@ -35,7 +38,7 @@ final class ClientWorld {
     final FakeMember a;
     final FakeMember b;
     final FakeMember c;
-    final Room room = new Room(1 << 20, 1L << 40);
+    final PendingLimiter room = new PendingLimiter(1 << 20, 1L << 40);
 
     private final Map<FakeMember, MemoryTransport> transports = new LinkedHashMap<>();
     private int members;
@@ -88,7 +91,7 @@ final class ClientWorld {
                 network.transport("client"),
                 random,
                 Runnable::run,
-                new Addresses(List.of(via)),
+                new KnownAddresses(List.of(via)),
                 room,
                 ClientEngine.SESSION_TTL_MS);
     }
@@ -108,8 +111,8 @@ final class ClientWorld {
         return submit(engine, payload).result();
     }
 
-    PendingAppend submit(ClientEngine engine, byte[] payload) {
-        PendingAppend append = PendingAppend.shared(payload);
+    ClientAppend submit(ClientEngine engine, byte[] payload) {
+        ClientAppend append = ClientAppend.shared(payload);
         room.takeAnyway(payload.length);
         engine.submit(append);
         return append;

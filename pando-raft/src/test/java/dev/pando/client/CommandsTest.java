@@ -14,6 +14,7 @@ import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
+import dev.pando.client.append.ClientCommand;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
@@ -33,7 +34,7 @@ final class CommandsTest {
 
     private CompletableFuture<String> submit(ClientEngine client, MachineType<String, String> type, String command) {
         byte[] encoded = command.getBytes(UTF_8);
-        PendingCommand pending = new PendingCommand(type.id(), encoded, false);
+        ClientCommand pending = new ClientCommand(type.id(), encoded, false);
         world.room.takeAnyway(encoded.length);
         client.submit(pending);
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);

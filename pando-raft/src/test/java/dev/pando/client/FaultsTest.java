@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Appended;
 import dev.pando.Entry;
+import dev.pando.client.tail.TailBuffer;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;

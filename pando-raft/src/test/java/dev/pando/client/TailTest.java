@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.ClosedException;
 import dev.pando.Entry;
+import dev.pando.client.tail.TailBuffer;
+import dev.pando.client.tail.TailStream;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.transport.Packet;

@@ -1,5 +1,6 @@
 package dev.pando.client;
 
+import dev.pando.client.connection.ClientLoop;
 import dev.pando.transport.testing.ManualScheduler;
 
 /** A loop on virtual time. */

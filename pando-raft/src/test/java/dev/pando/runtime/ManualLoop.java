@@ -1,18 +1,19 @@
 package dev.pando.runtime;
 
+import dev.pando.internal.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /** Runs what is due when it is told to. */
-final class ManualLoop implements Loop {
+public final class ManualLoop implements EventLoop {
     private record Due(long atNanos, Runnable task) {}
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final PriorityQueue<Due> timers = new PriorityQueue<>(Comparator.comparingLong(Due::atNanos));
     private long now;
 
-    void runUntil(long nanos) {
+    public void runUntil(long nanos) {
         runTasks();
         while (!timers.isEmpty() && timers.peek().atNanos() <= nanos) {
             Due due = timers.remove();

@@ -47,7 +47,7 @@ final class StatusPacketsTest {
 
     @Test
     void eachNumberGoesByItsName() {
-        assertThat(Figures.of(STATUS.vitals()))
+        assertThat(StatusMetrics.of(STATUS.vitals()))
                 .containsEntry("uptimeMs", 100L)
                 .containsEntry("storage.firstIndex", 101L)
                 .containsEntry("appends.commit.count", 112L)

@@ -11,8 +11,8 @@ import dev.pando.RaftException;
 import dev.pando.Snapshot;
 import dev.pando.StateMachine;
 import dev.pando.core.CoreOptions;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.World;
@@ -63,7 +63,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
                 return made;
             };
             machine.tune(options -> options.machine(type, ours));
-            up(machine, i == 0 ? Startup.Intent.START : Startup.Intent.JOIN);
+            up(machine, i == 0 ? MemberBootstrap.Intent.START : MemberBootstrap.Intent.JOIN);
         }
     }
 
@@ -93,9 +93,10 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         }
     }
 
-    private void up(Machine machine, Startup.Intent intent) {
-        List<String> via =
-                intent == Startup.Intent.JOIN ? List.of(world.machines().get(0).address()) : List.of();
+    private void up(Machine machine, MemberBootstrap.Intent intent) {
+        List<String> via = intent == MemberBootstrap.Intent.JOIN
+                ? List.of(world.machines().get(0).address())
+                : List.of();
         RaftException failure = machine.start(intent, via);
         if (failure != null) {
             throw failure;
@@ -152,7 +153,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     private void resume() {
         for (Machine machine : world.machines()) {
             if (machine.member() == null) {
-                up(machine, Startup.Intent.RESUME);
+                up(machine, MemberBootstrap.Intent.RESUME);
             }
         }
     }

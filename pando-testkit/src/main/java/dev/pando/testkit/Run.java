@@ -6,7 +6,7 @@ import dev.pando.Status;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.Ready;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.LocalMember;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.LogOptions;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.cluster.Standing;

@@ -1,8 +1,8 @@
 package dev.pando.docs;
 
-import dev.pando.cli.Environment;
-import dev.pando.cli.ExitCode;
 import dev.pando.cli.Main;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ExitCode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,7 +43,7 @@ final class CommandsReference {
             page.append("| %d | %s |\n".formatted(code.code(), cell(code.meaning())));
         }
         page.append("\n## Commands\n\n| | |\n| --- | --- |\n");
-        List<CommandSpec> commands = commands(Main.commandLine(Environment.ofThisProcess()));
+        List<CommandSpec> commands = commands(Main.commandLine(CliContext.ofThisProcess()));
         for (CommandSpec command : commands) {
             String name = command.qualifiedName();
             page.append("| [`%s`](#%s) | %s |\n".formatted(name, name.replace(' ', '-'), cell(summary(command))));

@@ -2,8 +2,8 @@ package dev.pando.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.cli.Environment;
 import dev.pando.cli.Main;
+import dev.pando.cli.support.CliContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 final class CommandSnippetsTest {
     private static final Pattern CALL = Pattern.compile("(?:^|[\\s|;&(])(?:\\./)?pando ([a-z][^\\n|;&#>)]*)");
 
-    private static final CommandLine PROGRAM = Main.commandLine(Environment.ofThisProcess());
+    private static final CommandLine PROGRAM = Main.commandLine(CliContext.ofThisProcess());
 
     @Test
     void theProgramTakesEveryCallThatIsShown() {

@@ -6,6 +6,9 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.pando.Codec;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.fuzz.Allocation;
+import dev.pando.runtime.session.CommandOutcome;
+import dev.pando.runtime.session.SessionTable;
+import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.SnapshotStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -23,19 +26,19 @@ final class ContentFuzzTest {
         Allocation.bounded(bytes.length, () -> {
             SessionTable table;
             try {
-                table = SnapshotContent.readSessions(new DataInputStream(new ByteArrayInputStream(bytes)));
+                table = SnapshotCodec.readSessions(new DataInputStream(new ByteArrayInputStream(bytes)));
             } catch (IOException expected) {
                 return;
             }
             byte[] written = write(table);
-            SessionTable again = SnapshotContent.readSessions(new DataInputStream(new ByteArrayInputStream(written)));
+            SessionTable again = SnapshotCodec.readSessions(new DataInputStream(new ByteArrayInputStream(written)));
             assertThat(write(again)).isEqualTo(written);
         });
     }
 
     private static byte[] write(SessionTable table) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        SnapshotContent.writeSessions(new DataOutputStream(out), table);
+        SnapshotCodec.writeSessions(new DataOutputStream(out), table);
         return out.toByteArray();
     }
 
@@ -43,14 +46,14 @@ final class ContentFuzzTest {
     void content(byte[] bytes) throws Exception {
         Allocation.bounded(bytes.length, () -> {
             try {
-                readAll(new SnapshotContent.Input(new Content(bytes)));
+                readAll(new SnapshotCodec.Input(new Content(bytes)));
             } catch (IOException expected) {
                 // and nothing else
             }
         });
     }
 
-    private static void readAll(SnapshotContent.Input in) throws IOException {
+    private static void readAll(SnapshotCodec.Input in) throws IOException {
         in.sessions();
         if (in.isOfMachines()) {
             in.results();

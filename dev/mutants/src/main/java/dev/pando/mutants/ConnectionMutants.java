@@ -46,26 +46,26 @@ final class ConnectionMutants {
                     "handshake-ignores-expected-member",
                     "A member accepts a connection that is meant for another member.",
                     RAFT.edit(
-                            "runtime/Inbound",
+                            "runtime/node/ConnectionAcceptor",
                             "hello.expected() != null && !hello.expected().equals(here.self())",
                             "false")),
             Mutant.of(
                     "handshake-ignores-cluster-of-clients",
                     "Only members are checked for their cluster id, not clients or joiners.",
                     RAFT.edit(
-                            "runtime/Inbound",
+                            "runtime/node/ConnectionAcceptor",
                             "sender == null && hello.cluster().equals(ClusterId.UNKNOWN)",
                             "sender == null")),
             Mutant.of(
                     "message-sender-is-not-checked",
                     "A Raft message counts although its sender is not the connection's member.",
-                    RAFT.edit("runtime/Dispatch", "message.from().equals(sender) &&", "")),
+                    RAFT.edit("runtime/node/PacketRouter", "message.from().equals(sender) &&", "")),
             Mutant.of(
                     "dialled-connection-ignores-raised-level",
                     "A dialled connection opens although the protocol level rose during its handshake.",
-                    RAFT.edit("runtime/Links", "welcome.level() < wiring.level()", "false")),
+                    RAFT.edit("runtime/peer/PeerConnections", "welcome.level() < wiring.level()", "false")),
             Mutant.of(
                     "accepted-connection-ignores-raised-level",
                     "An accepted connection opens although the protocol level rose during its handshake.",
-                    RAFT.edit("runtime/Links", "level < wiring.committedLevel()", "false")));
+                    RAFT.edit("runtime/peer/PeerConnections", "level < wiring.committedLevel()", "false")));
 }

@@ -53,28 +53,28 @@ final class FsyncMutants {
             Mutant.of(
                     "received-snapshot-rename-is-not-synced",
                     "The log restarts after a received snapshot whose name is not durable.",
-                    STORAGE.edit("snapshot/Incoming", """
+                    STORAGE.edit("snapshot/transfer/IncomingSnapshot", """
                             disk.rename(path, target);
                             disk.syncDirectory(folder);
                             """, "disk.rename(path, target);")),
             Mutant.of(
                     "replacement-snapshot-is-not-synced",
                     "The replacement of a corrupt snapshot is renamed without an fsync.",
-                    STORAGE.edit("snapshot/SnapshotReplacement", """
+                    STORAGE.edit("snapshot/transfer/SnapshotReplacement", """
                             try {
                             file.sync();
                             """, "try { file.size();")),
             Mutant.of(
                     "replacement-snapshot-rename-is-not-synced",
                     "The name of the replacement of a corrupt snapshot is not durable.",
-                    STORAGE.edit("snapshot/SnapshotFiles", """
+                    STORAGE.edit("snapshot/FileSnapshotStore", """
                             disk.rename(whole, pathOf(snapshot));
                             disk.syncDirectory(folder);
                             """, "disk.rename(whole, pathOf(snapshot));")),
             Mutant.of(
                     "repaired-record-is-not-synced",
                     "A running member does not fsync a record that it has repaired.",
-                    STORAGE.edit("wal/SealedRepair", """
+                    STORAGE.edit("wal/repair/SealedSegmentRepair", """
                             .record(), hole.offset());
                             }
                             file.sync();
@@ -82,7 +82,7 @@ final class FsyncMutants {
             Mutant.of(
                     "repaired-frames-are-not-synced",
                     "A running member does not fsync frames that it has rebuilt.",
-                    STORAGE.edit("wal/SealedRepair", """
+                    STORAGE.edit("wal/repair/SealedSegmentRepair", """
                             file.write(frames, hole.offset());
                             file.sync();
                             """, "file.write(frames, hole.offset());")));

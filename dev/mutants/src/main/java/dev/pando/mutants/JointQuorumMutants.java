@@ -59,7 +59,7 @@ final class JointQuorumMutants {
                     "joint-term-poll-counts-new-half",
                     "Lost-vote recovery takes a new half of two voters for a two-voter cluster.",
                     RAFT.edit(
-                            "runtime/TermPoll",
+                            "runtime/repair/SafeTermFinder",
                             "filter(at.configuration()::isVoter)",
                             "filter(at.configuration().settled()::isVoter)")));
 }

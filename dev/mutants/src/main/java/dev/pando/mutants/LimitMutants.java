@@ -12,11 +12,11 @@ final class LimitMutants {
             Mutant.of(
                     "installed-sessions-are-counted-twice",
                     "The session limit still counts the sessions that a snapshot replaced.",
-                    RAFT.edit("runtime/SessionTable", "clientSessions = 0;", "")),
+                    RAFT.edit("runtime/session/SessionTable", "clientSessions = 0;", "")),
             Mutant.of(
                             "close-leaves-those-who-wait-for-room",
                             "Closing a loop does not release the threads that are blocked on its queue limit.",
-                            RAFT.edit("runtime/ThreadLoop", """
+                            RAFT.edit("internal/ThreadEventLoop", """
                             wakeThread();
                             room.signalAll();
                             """, "wakeThread();"))
@@ -25,7 +25,7 @@ final class LimitMutants {
                             "interrupt-bypasses-queue-limit",
                             "An interrupted thread exceeds a loop's queue limit and loses its interrupt status.",
                             RAFT.edit(
-                                    "runtime/ThreadLoop",
+                                    "internal/ThreadEventLoop",
                                     "room.awaitUninterruptibly();",
                                     "try { room.await(); } catch (InterruptedException e) { break; }"))
                     .ruleTestsAlone("Simulation does not use threads."),
@@ -33,7 +33,7 @@ final class LimitMutants {
                             "blocked-append-swallows-interrupt",
                             "An append that is blocked on the pending-bytes limit clears the interrupt status.",
                             RAFT.edit(
-                                    "runtime/LocalLog",
+                                    "runtime/local/LocalLog",
                                     """
                             Thread.currentThread().interrupt();
                             throw new NotDoneException(
@@ -44,5 +44,5 @@ final class LimitMutants {
             Mutant.of(
                     "transfer-queues-appends-without-limit",
                     "A leader queues any amount of appends during a leadership transfer.",
-                    RAFT.edit("runtime/Appends", "waitingBytes + bytes > MAX_WAITING_BYTES", "false")));
+                    RAFT.edit("runtime/append/AppendRouter", "waitingBytes + bytes > MAX_WAITING_BYTES", "false")));
 }

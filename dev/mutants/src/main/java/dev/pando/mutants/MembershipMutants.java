@@ -125,28 +125,28 @@ final class MembershipMutants {
                     "s9-leave-is-answered-before-it-commits",
                     "Who leaves is told so when its removal is appended, and goes; then the removal is replaced.",
                     RAFT.edit(
-                            "runtime/MembershipQueue",
+                            "runtime/membership/ConfigChangeQueue",
                             "if (first == null || appendedIndex == 0 || node.commitIndex() < appendedIndex) {",
                             "if (first == null || appendedIndex == 0) {")),
             Mutant.of(
                     "s9-leave-is-answered-in-joint-consensus",
                     "Who leaves is told so when the joint configuration is committed, in which it still counts.",
                     RAFT.edit(
-                            "runtime/MembershipQueue",
+                            "runtime/membership/ConfigChangeQueue",
                             "if (isAppendedJoint && committed.configuration().isJoint()) {",
                             "if (false) {")),
             Mutant.of(
                     "s9-removed-member-may-come-back",
                     "A member that was removed does not note it on disk, and can be resumed.",
                     RAFT.edit(
-                            "runtime/IdentityKeeper",
+                            "runtime/context/IdentityStore",
                             "save(identity.withState(Identity.State.REMOVED), () -> {}, full -> {});",
                             "")),
             Mutant.of(
                             "s10-other-clusters-are-welcome",
                             "Whoever connects is taken in, whatever cluster it belongs to.",
                             RAFT.edit(
-                                    "runtime/Inbound",
+                                    "runtime/node/ConnectionAcceptor",
                                     "if (!anyClusterWillDo && !hello.cluster().equals(cluster)) {",
                                     "if (!anyClusterWillDo && hello.sender() == null && !hello.cluster().equals(cluster)) {"))
                     .ruleTestsAlone("A simulation has one cluster."),
@@ -154,32 +154,34 @@ final class MembershipMutants {
                     "s10-ids-coincide",
                     "Members draw their ids from so few bits that two get the same.",
                     RAFT.edit(
-                            "runtime/Startup",
+                            "runtime/bootstrap/MemberBootstrap",
                             "MemberId id = new MemberId(environment.random(), environment.random());",
                             "MemberId id = new MemberId(1, environment.random() & 1);")),
             Mutant.of(
                     "s5-wiped-member-comes-back-under-its-old-id",
                     "A member's id is made from its address, and survives the loss of its disk.",
                     RAFT.edit(
-                            "runtime/Startup",
+                            "runtime/bootstrap/MemberBootstrap",
                             "MemberId id = new MemberId(environment.random(), environment.random());",
                             "MemberId id = new MemberId(1, advertised.hashCode());")),
             Mutant.of(
                     "s28-change-is-answered-by-whatever-commits-there",
                     "A change is taken for committed when any entry is, at the index where it once stood.",
-                    RAFT.edit("runtime/MembershipQueue", """
+                    RAFT.edit("runtime/membership/ConfigChangeQueue", """
                             if (!node.core().matches(appendedIndex, appendedTerm)) {
                                 return; // another leader has replaced it; the change of leader refuses it
                             }
                             """, ""),
-                    RAFT.edit("runtime/MembershipQueue", "List<Wish> lost = List.copyOf(waiting);", """
+                    RAFT.edit("runtime/membership/ConfigChangeQueue", "List<Wish> lost = List.copyOf(waiting);", """
                             if (appendedIndex != 0) {
                                 return;
                             }
                             List<Wish> lost = List.copyOf(waiting);
                             """),
                     RAFT.edit(
-                            "runtime/Requests", "refuseWhere(f -> true, \"The leader has changed; ask again.\");", "")),
+                            "runtime/node/LeaderRequestRouter",
+                            "refuseWhere(f -> true, \"The leader has changed; ask again.\");",
+                            "")),
             Mutant.of(
                     "s28-retried-join-is-refused",
                     "A joiner that asks again since it got no answer is told that its id is taken.",
@@ -190,30 +192,35 @@ final class MembershipMutants {
             Mutant.of(
                     "s28-joiner-gives-up-when-an-entry-names-it",
                     "A joiner asks no more once it has an entry that names it, though that may be replaced.",
-                    RAFT.edit("runtime/Node", "parts.identity().established(configuration().contains(self()));", """
+                    RAFT.edit(
+                            "runtime/node/RaftNode",
+                            "parts.identity().established(configuration().contains(self()));",
+                            """
                             parts.identity().established(configuration().contains(self()));
                             if (configuration().contains(self())) {
                                 tenure.close();
                             }
                             """),
                     RAFT.edit(
-                            "runtime/Startup", """
+                            "runtime/bootstrap/MemberBootstrap",
+                            """
                             return identity.state() == Identity.State.JOINING
                                     || (identity.state() == Identity.State.ESTABLISHED
                                             && !identity.admission().via().isEmpty()
                                             && !wasThere);
-                            """, "return identity.state() == Identity.State.JOINING && !wasThere;")),
+                            """,
+                            "return identity.state() == Identity.State.JOINING && !wasThere;")),
             Mutant.of(
                     "s28-replica-takes-itself-for-let-in",
                     "A read replica that was let in by an entry that was replaced does not ask again.",
                     RAFT.edit(
-                            "runtime/Startup",
+                            "runtime/bootstrap/MemberBootstrap",
                             "c.configuration().isReplica(identity.member()) && c.index() <= log.commitIndex()",
                             "c.configuration().isReplica(identity.member())")),
             Mutant.of(
                     "s10-recovery-changes-the-log-first",
                     "A member that is recovered goes by a configuration of itself alone while it has the old cluster's id.",
-                    RAFT.edit("runtime/LocalRecovery", """
+                    RAFT.edit("runtime/bootstrap/LocalRecovery", """
                             directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
                             store.write(List.of(aloneFromNowOn()));
                             """, """
@@ -223,11 +230,14 @@ final class MembershipMutants {
             Mutant.of(
                     "s10-copies-are-welcome",
                     "Whoever connects as a member is taken for it, also if that runs elsewhere.",
-                    RAFT.edit("runtime/Processes", "if (known == null || known == incarnation) {", "if (true) {")),
+                    RAFT.edit(
+                            "runtime/peer/IncarnationRegistry",
+                            "if (known == null || known == incarnation) {",
+                            "if (true) {")),
             Mutant.of(
                     "s10-former-address-is-not-asked",
                     "A member that comes back at another address takes part before it has asked at the former one.",
-                    RAFT.edit("runtime/Startup", "former == null", "true")),
+                    RAFT.edit("runtime/bootstrap/MemberBootstrap", "former == null", "true")),
             Mutant.of(
                     "s5-lost-acknowledgements-count",
                     "A follower that lacks what it had acknowledged goes on as if nothing were.",
@@ -242,15 +252,15 @@ final class MembershipMutants {
             Mutant.of(
                     "l1-unreached-address-is-noted",
                     "A new address is noted although nobody has reached the member there.",
-                    RAFT.edit("runtime/MembershipQueue", "if (incarnation == null) {", "if (false) {"),
+                    RAFT.edit("runtime/membership/ConfigChangeQueue", "if (incarnation == null) {", "if (false) {"),
                     RAFT.edit(
-                            "runtime/MembershipQueue",
+                            "runtime/membership/ConfigChangeQueue",
                             "Long incarnation = answer.incarnation();",
                             "long incarnation = answer.incarnation() == null ? 0 : answer.incarnation();")),
             Mutant.of(
                     "l1-moved-members-hear-of-nothing",
                     "Nobody speaks to a member that has moved before its address is noted.",
-                    RAFT.edit("runtime/Links", """
+                    RAFT.edit("runtime/peer/PeerConnections", """
                             if (isOpen(message.to())) {
                                 send(message.to(), packet);
                             } else if (knowsLevel(message.to())) {
@@ -260,12 +270,15 @@ final class MembershipMutants {
             Mutant.of(
                     "l1-live-member-is-replaced",
                     "A joiner that names a member that is there takes its place.",
-                    RAFT.edit("runtime/MembershipQueue", "if (node.mayBeThere(replaced)) {", "if (false) {")),
+                    RAFT.edit(
+                            "runtime/membership/ConfigChangeQueue",
+                            "if (node.mayBeThere(replaced)) {",
+                            "if (false) {")),
             Mutant.of(
                     "l7-unready-change-keeps-all-waiting",
                     "A change whose new voters don't catch up keeps all changes behind it waiting.",
                     RAFT.edit(
-                            "runtime/MembershipQueue",
+                            "runtime/membership/ConfigChangeQueue",
                             "&& (!isPassing(refused.reason()) || isOutOfPatience(refused.reason()))) {",
                             "&& !isPassing(refused.reason())) {")),
             Mutant.of(
@@ -333,7 +346,7 @@ final class MembershipMutants {
                     "p4-clients-hear-of-no-other-members",
                     "A client that stays connected to one member knows no other when that leaves.",
                     RAFT.edit(
-                            "runtime/Developments",
+                            "runtime/node/StateChangeNotifier",
                             "node.dispatch().rosterChanged(node.board().statusReply(UNASKED));",
                             "")));
 }

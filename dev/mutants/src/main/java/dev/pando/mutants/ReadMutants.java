@@ -52,14 +52,14 @@ final class ReadMutants {
                     "s20-lease-from-the-answer-on",
                     "A lease lasts from when a quorum's answers have come, however long they took.",
                     RAFT.edit(
-                            "runtime/LeaderReads",
+                            "runtime/read/ReadIndexHandler",
                             "lease.confirmed(askedTerm, askedNanos);",
                             "lease.confirmed(askedTerm, node.loop().nanoTime());")),
             Mutant.of(
                     "s20-lease-allows-for-no-drift",
                     "A lease is as long as an election timeout by the leader's own clock.",
                     RAFT.edit(
-                            "runtime/Lease",
+                            "runtime/read/LeaderLease",
                             "lengthNanos = (electionTicks - 1) * (tickMs * 1_000_000L) / 10 * 9;",
                             "lengthNanos = electionTicks * (tickMs * 1_000_000L);")),
             Mutant.of(
@@ -79,17 +79,17 @@ final class ReadMutants {
                     "s19-read-before-it-is-applied",
                     "A read is served at what this member has applied, though more is committed.",
                     RAFT.edit(
-                            "runtime/LocalSync",
+                            "runtime/local/LocalSync",
                             "barrier.complete(reply.index())",
                             "barrier.complete(Math.min(reply.index(), node.appliedIndex()))"),
                     RAFT.edit(
-                            "runtime/Tails",
+                            "runtime/log/TailServer",
                             "tailing.begin(reply.index());",
                             "tailing.begin(Math.min(reply.index(), node.appliedIndex()));")),
             Mutant.of(
                     "s19-read-after-the-question",
                     "A read is served by the answer to a question that was put before it began.",
-                    RAFT.edit("runtime/ReadQuestions", "underWay.remove(question);", """
+                    RAFT.edit("runtime/read/ReadIndexBatcher", "underWay.remove(question);", """
                             underWay.remove(question);
                             question.asking.addAll(waiting);
                             waiting.clear();

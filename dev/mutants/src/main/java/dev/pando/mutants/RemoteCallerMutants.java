@@ -13,59 +13,62 @@ final class RemoteCallerMutants {
                     "clients-linearizable-query-by-lease",
                     "A member serves a client's linearizable query from the lease.",
                     RAFT.edit(
-                            "runtime/Queries",
+                            "runtime/read/QueryHandler",
                             "query.freshness() == Packet.Query.Freshness.LEASE",
                             "query.freshness() != Packet.Query.Freshness.LOCAL")),
             Mutant.of(
                     "clients-lease-query-is-local",
                     "A member serves a client's lease query without a lease.",
                     RAFT.edit(
-                            "runtime/Queries",
+                            "runtime/read/QueryHandler",
                             "query.freshness() == Packet.Query.Freshness.LOCAL",
                             "query.freshness() != Packet.Query.Freshness.LINEARIZABLE")),
             Mutant.of(
                     "client-sends-linearizable-as-lease",
                     "A client sends a linearizable query as a lease query.",
                     RAFT.edit(
-                            "client/Queries",
+                            "client/request/MachineQueries",
                             "-> Packet.Query.Freshness.LINEARIZABLE;",
                             "-> Packet.Query.Freshness.LEASE;")),
             Mutant.of(
                     "client-read-index-by-lease",
                     "A client accepts a read index from the lease.",
                     RAFT.edit(
-                            "client/Questions",
+                            "client/request/StatusRequests",
                             "new Packet.ReadIndex(id, false, false)",
                             "new Packet.ReadIndex(id, true, false)")),
             Mutant.of(
                     "forwarded-read-by-lease",
                     "A follower forwards a linearizable read as a lease read.",
                     RAFT.edit(
-                            "runtime/Requests",
+                            "runtime/node/LeaderRequestRouter",
                             "new Packet.ReadIndex(id, read.leaseSuffices(), true)",
                             "new Packet.ReadIndex(id, true, true)")),
             Mutant.of(
                     "local-barrier-by-lease",
                     "A barrier is served from the lease.",
-                    RAFT.edit("runtime/LocalSync", "return barrierAsync(false);", "return barrierAsync(true);")),
+                    RAFT.edit("runtime/local/LocalSync", "return barrierAsync(false);", "return barrierAsync(true);")),
             Mutant.of(
                     "leader-accepts-oversized-payload",
                     "Only the sender checks the size of a payload.",
-                    RAFT.edit("runtime/Appends", "payload.length > node.maxEntryBytes()", "false")),
+                    RAFT.edit("runtime/append/AppendRouter", "payload.length > node.maxEntryBytes()", "false")),
             Mutant.of(
                     "client-may-skip-commands",
                     "A client can submit the admin operation that skips a command.",
-                    RAFT.edit("runtime/Appends", "isOrder && session.owner() == null", "false")),
+                    RAFT.edit("runtime/append/AppendRouter", "isOrder && session.owner() == null", "false")),
             Mutant.of(
                     "member-opens-session-of-another",
                     "A member can open a session in another member's name.",
-                    RAFT.edit("runtime/Appends", "owner != null && !owner.equals(sender)", "false")),
+                    RAFT.edit("runtime/append/AppendRouter", "owner != null && !owner.equals(sender)", "false")),
             Mutant.of(
                     "non-member-opens-session",
                     "A server outside the configuration can open a member session.",
-                    RAFT.edit("runtime/Appends", "owner != null && !node.configuration().contains(owner)", "false")),
+                    RAFT.edit(
+                            "runtime/append/AppendRouter",
+                            "owner != null && !node.configuration().contains(owner)",
+                            "false")),
             Mutant.of(
                     "leader-keeps-sessions-of-removed-members",
                     "The leader accepts an append from a member after the entry that removes it.",
-                    RAFT.edit("runtime/Appends", "table.retainOwners(node.configuration());", "")));
+                    RAFT.edit("runtime/append/AppendRouter", "table.retainOwners(node.configuration());", "")));
 }

@@ -12,29 +12,38 @@ final class RuntimeMutants {
             Mutant.of(
                     "s12-runtime-sends-votes-before-the-sync",
                     "Messages that have to wait for the disk are sent at once.",
-                    RAFT.edit("runtime/Node", "writer.submit(ready.persist(), ready.messagesAfterPersist());", """
+                    RAFT.edit(
+                            "runtime/node/RaftNode",
+                            "writer.submit(ready.persist(), ready.messagesAfterPersist());",
+                            """
                             ready.messagesAfterPersist().forEach(this::send);
                             writer.submit(ready.persist(), List.of());
                             """)),
             Mutant.of(
                             "s12-lost-vote-is-given-again",
                             "A member that has lost its vote takes the term of whoever leads, and waits for nothing.",
-                            RAFT.edit("runtime/TermPoll", "reply.commitIndex() > lastIndex", "reply.commitIndex() > 0"))
+                            RAFT.edit(
+                                    "runtime/repair/SafeTermFinder",
+                                    "reply.commitIndex() > lastIndex",
+                                    "reply.commitIndex() > 0"))
                     .ruleTestsAlone("It takes a candidate that a leader does not hear of, with that very vote."),
             Mutant.of(
                     "restored-vote-takes-no-term-from-the-poll",
                     "A lost vote is restored in the term of the last log entry, not in the term that the peers report.",
-                    RAFT.edit("runtime/Mending", "repair.restoreVote(poll.term(),", "repair.restoreVote(0,")),
+                    RAFT.edit(
+                            "runtime/repair/StartupRepair",
+                            "repair.restoreVote(poll.term(),",
+                            "repair.restoreVote(0,")),
             Mutant.of(
                     "s16-runtime-reports-before-the-write",
                     "The rules are told that something is durable when it is asked for.",
-                    RAFT.edit("runtime/LogWriter", """
+                    RAFT.edit("runtime/log/AsyncLogWriter", """
                             witness.accept(persists);
                             node.executeHere(() -> written(batch, persists));
                             """, """
                             witness.accept(persists);
                             """),
-                    RAFT.edit("runtime/LogWriter", "return () -> write(batch, persists);", """
+                    RAFT.edit("runtime/log/AsyncLogWriter", "return () -> write(batch, persists);", """
                             node.execute(() -> written(batch, persists));
                             return () -> write(batch, persists);
                             """)),
@@ -42,18 +51,18 @@ final class RuntimeMutants {
                     "s17-applies-what-is-durable-here",
                     "A member applies, and acknowledges, what is durable on itself alone.",
                     RAFT.edit(
-                            "runtime/Node",
+                            "runtime/node/RaftNode",
                             "applier.advance(ready.commitIndex(), ready.committed());",
                             "applier.advance(core.lastIndex(), ready.committed());")),
             Mutant.of(
                     "s16-applies-what-the-disk-still-has",
                     "Entries are applied from disk where they are about to be replaced.",
                     RAFT.edit(
-                            "runtime/Applier",
+                            "runtime/log/Applier",
                             "long to = Math.min(committed, durable.getAsLong());",
                             "long to = committed;")),
             Mutant.of(
                     "s23-failed-store-goes-unnoticed",
                     "A member whose storage has failed goes on, and never stores anything any more.",
-                    RAFT.edit("runtime/LogWriter", "onFailure.accept(cause);", "")));
+                    RAFT.edit("runtime/log/AsyncLogWriter", "onFailure.accept(cause);", "")));
 }

@@ -14,13 +14,13 @@ final class SessionMutants {
                     "s24-repeat-is-appended-again",
                     "What a session sends again gets new numbers and goes into the log once more.",
                     RAFT.edit(
-                            "runtime/Appends",
+                            "runtime/append/AppendRouter",
                             "(int) Math.min(next - append.firstSequence(), append.payloads().size());",
                             "0;")),
             Mutant.of(
                     "s24-run-counts-as-one-entry",
                     "Of entries that are applied together, a session takes note of the first alone.",
-                    RAFT.edit("runtime/SessionTable", "entry.sequence(), run.size(),", "entry.sequence(), 1,")),
+                    RAFT.edit("runtime/session/SessionTable", "entry.sequence(), run.size(),", "entry.sequence(), 1,")),
             Mutant.of(
                     "s24-run-has-entries-of-several-sessions",
                     "Entries that stand next to each other are taken for those of the first one's session.",
@@ -32,27 +32,27 @@ final class SessionMutants {
                     "s24-new-leader-takes-appends-too-early",
                     "A new leader takes appends before it has applied what earlier leaders appended.",
                     RAFT.edit(
-                            "runtime/Appends",
+                            "runtime/append/AppendRouter",
                             "if (admission != null || !node.leads() || !node.hasAppliedOwnTerm()) {",
                             "if (admission != null || !node.leads()) {")),
             Mutant.of(
                     "s24-table-outlives-its-leadership",
                     "A leader that comes back goes on with the sessions of its earlier leadership.",
-                    RAFT.edit("runtime/Appends", """
+                    RAFT.edit("runtime/append/AppendRouter", """
                             admission = null;
                             waiting.clear();
                             """, "waiting.clear();")),
             Mutant.of(
                     "s24-client-retries-in-a-new-session",
                     "A client that connects again sends what is not acknowledged in a new session.",
-                    RAFT.edit("client/Appends", """
+                    RAFT.edit("client/append/ClientAppender", """
                             progressNanos = loop.nanoTime();
                             isProbing = !window.isEmpty();
                             startAgain();
                             """, """
                             progressNanos = loop.nanoTime();
                             for (long sequence = window.end() - 1; sequence >= window.first(); sequence--) {
-                                PendingAppend again = window.take(sequence);
+                                ClientAppend again = window.take(sequence);
                                 if (again != null) {
                                     waiting.addFirst(again);
                                 }
@@ -62,20 +62,20 @@ final class SessionMutants {
                             startAgain();
                             """),
                     RAFT.edit(
-                            "client/PendingAppend",
+                            "client/append/ClientAppend",
                             "return state.compareAndSet(State.WAITING, State.SENT);",
                             "return state.compareAndSet(State.WAITING, State.SENT) || state.get() == State.SENT;")),
             Mutant.of(
                     "s24-late-opening-brings-a-session-back",
                     "An append of a session that is gone goes into one that a late request has opened under its id.",
                     RAFT.edit(
-                            "runtime/Appends",
+                            "runtime/append/AppendRouter",
                             "return known != null && known.openedIndex() == append.opened() ? known : null;",
                             "return known;")),
             Mutant.of(
                     "s24-member-retries-in-a-new-session",
                     "A member sends what a former leader may have appended to the next one in a new session.",
-                    RAFT.edit("runtime/OwnSession", """
+                    RAFT.edit("runtime/append/MemberSession", """
                             void leaderChanged() {
                                 pausedTicks = 0;
                             """, """
@@ -90,7 +90,7 @@ final class SessionMutants {
                                 session = 0;
                             """),
                     RAFT.edit(
-                            "runtime/PendingAppend",
+                            "runtime/append/PendingAppend",
                             "return leaveQueue(SENT) == QUEUED;",
                             "return leaveQueue(SENT) != WITHDRAWN;")));
 }

@@ -14,7 +14,7 @@ final class SnapshotMutants {
             Mutant.of(
                     "s7-snapshot-holds-the-latest-configuration",
                     "A snapshot holds the configuration in effect when it is written, committed or not.",
-                    RAFT.edit("runtime/Compaction", "snapshots.create(state.point())", """
+                    RAFT.edit("runtime/snapshot/LogCompactor", "snapshots.create(state.point())", """
                             snapshots.create(new dev.pando.core.SnapshotPoint(
                                     state.point().index(),
                                     state.point().term(),
@@ -33,7 +33,7 @@ final class SnapshotMutants {
             Mutant.of(
                     "s7-compaction-forgets-who-was-removed",
                     "A snapshot does not say who was removed before it.",
-                    RAFT.edit("runtime/LogState", "List.copyOf(removed));", "List.of());")),
+                    RAFT.edit("runtime/snapshot/AppliedState", "List.copyOf(removed));", "List.of());")),
             Mutant.of(
                     "s15-former-leader-cuts-what-a-snapshot-covers",
                     "Who has a snapshot takes entries that conflict with it from a leader whose term is over.",
@@ -64,13 +64,13 @@ final class SnapshotMutants {
                     "s18-newest-snapshot-is-deleted-at-a-start",
                     "A start deletes the snapshot that the log goes on from.",
                     STORAGE.edit(
-                            "snapshot/SnapshotFiles",
+                            "snapshot/FileSnapshotStore",
                             "(snapshot != null && isStale(snapshot, index))",
                             "(snapshot != null && snapshot.index() <= index)")),
             Mutant.of(
                     "s18-log-is-dropped-before-its-snapshot-is-durable",
                     "A snapshot has its name before its content is synced.",
-                    STORAGE.edit("snapshot/SnapshotOutput", """
+                    STORAGE.edit("snapshot/format/SnapshotOutput", """
                             put(end);
                             file.sync();
                             """, "put(end);")),
@@ -78,7 +78,7 @@ final class SnapshotMutants {
                     "s18-log-is-dropped-before-the-name-is-durable",
                     "The folder with a snapshot's name is not synced before the log that it covers is dropped.",
                     STORAGE.edit(
-                            "snapshot/SnapshotFiles",
+                            "snapshot/FileSnapshotStore",
                             """
                             disk.rename(path, SnapshotNames.snapshot(folder, point.index(), point.term()));
                             disk.syncDirectory(folder);
@@ -87,49 +87,54 @@ final class SnapshotMutants {
             Mutant.of(
                     "s26-snapshot-has-the-sessions-of-a-later-index",
                     "A snapshot holds the sessions as they are when it is written.",
-                    RAFT.edit("runtime/Compaction", "SnapshotContent.write(writer, state.sessions(), events);", """
-                            LogState later = LogState.at(node.core().durableIndex(), store);
-                            SnapshotContent.write(
+                    RAFT.edit(
+                            "runtime/snapshot/LogCompactor",
+                            "SnapshotCodec.write(writer, state.sessions(), events);",
+                            """
+                            AppliedState later = AppliedState.at(node.core().durableIndex(), store);
+                            SnapshotCodec.write(
                                     writer, (later == null ? state : later).sessions(), events);
                             """)),
             Mutant.of(
                     "s26-sessions-are-not-restored",
                     "Who installs a snapshot goes on without the sessions that it holds.",
                     RAFT.edit(
-                            "runtime/LogState",
-                            "new SnapshotContent.Input(reader).sessions());",
+                            "runtime/snapshot/AppliedState",
+                            "new SnapshotCodec.Input(reader).sessions());",
                             "SessionTable.of(List.of()));")),
             Mutant.of(
                     "l10-leader-keeps-nothing-for-followers",
                     "A leader drops what a snapshot covers although a follower that answers lacks it.",
                     RAFT.edit(
-                            "runtime/Compaction",
+                            "runtime/snapshot/LogCompactor",
                             "Math.max(formerSnapshotIndex, Math.min(snapshotIndex, neededAfter()));",
                             "snapshotIndex;")),
             Mutant.of(
                     "l10-transfer-starts-over",
                     "What came of a snapshot before a crash is fetched again.",
                     STORAGE.edit(
-                            "snapshot/SnapshotFiles",
-                            "before = Incoming.resume(disk, folder, group, snapshot, syncBytes(), options.notices());",
+                            "snapshot/FileSnapshotStore",
+                            "before = IncomingSnapshot.resume(disk, folder, group, snapshot, syncBytes(), options.notices());",
                             "before = null;")),
             Mutant.of(
                     "l10-who-has-no-snapshot-is-asked-again",
                     "Who was named, and has no snapshot, is asked for it again at each heartbeat, instead of the leader.",
                     RAFT.edit(
-                            "runtime/SnapshotSources",
+                            "runtime/snapshot/SnapshotSourceSelector",
                             "passedOver = source.equals(leader) ? null : source;",
                             "passedOver = null;"),
                     RAFT.edit(
-                            "runtime/SnapshotFetch", "if (leader != null && !leader.equals(asked)) {", "if (false) {")),
+                            "runtime/snapshot/SnapshotFetcher",
+                            "if (leader != null && !leader.equals(asked)) {",
+                            "if (false) {")),
             Mutant.of(
                     "p13-snapshot-that-waits-is-dropped",
                     "A newer snapshot is fetched over one that is about to take the place of the log.",
-                    RAFT.edit("runtime/Node", "if (!installation.isUnderWay()) {", "if (!isStopped()) {")),
+                    RAFT.edit("runtime/node/RaftNode", "if (!installation.isUnderWay()) {", "if (!isStopped()) {")),
             Mutant.of(
                     "p15-full-disk-ends-a-fetch-for-good",
                     "A snapshot is taken for whole although there was no room for its last pieces.",
-                    RAFT.edit("runtime/SnapshotFetch", """
+                    RAFT.edit("runtime/snapshot/SnapshotFetcher", """
                             if (open.received() < fetched.fileBytes()) {
                                 return; // there was no room for all of it
                             }

@@ -22,7 +22,7 @@ final class StorageMutants {
                             "s8-vote-is-forgotten-at-a-restart",
                             "Of two stored states of one term the first is taken, not the one with the vote.",
                             STORAGE.edit(
-                                    "wal/VoteFile",
+                                    "wal/format/VoteFile",
                                     ".max((a, b) -> Long.compare(a.number(), b.number()))",
                                     ".max((a, b) -> Long.compare(a.state().term(), b.state().term()))"))
                     .alsoOf("S12"),
@@ -30,11 +30,13 @@ final class StorageMutants {
                     "s9-cut-configuration-comes-back",
                     "A configuration that was cut from the log is in effect again after a restart.",
                     STORAGE.edit(
-                            "wal/SegmentIndex", "configurations.removeIf(place -> place.index() >= firstIndex);", "")),
+                            "wal/format/SegmentIndex",
+                            "configurations.removeIf(place -> place.index() >= firstIndex);",
+                            "")),
             Mutant.of(
                     "s12-vote-is-not-synced",
                     "Term and vote are written, and not synced.",
-                    STORAGE.edit("wal/VoteFile", """
+                    STORAGE.edit("wal/format/VoteFile", """
                             file.sync();
                             }
                             current = next;
@@ -45,7 +47,7 @@ final class StorageMutants {
             Mutant.of(
                             "s12-a-crash-tears-both-copies-of-a-vote",
                             "Both copies of term and vote are synced together, so that what rots looks like a torn write.",
-                            STORAGE.edit("wal/VoteFile", """
+                            STORAGE.edit("wal/format/VoteFile", """
                             file.sync();
                             }
                             current = next;
@@ -59,13 +61,13 @@ final class StorageMutants {
                     "s12-vote-overwrites-itself",
                     "Term and vote are written over the only copies that there are.",
                     STORAGE.edit(
-                            "wal/VoteFile",
+                            "wal/format/VoteFile",
                             "int block = copy * SLOTS + (int) (next.number() % SLOTS);",
                             "int block = copy * SLOTS;")),
             Mutant.of(
                     "s16-log-is-not-synced",
                     "Entries are written, and acknowledged without a sync.",
-                    STORAGE.edit("wal/FrameWriter", """
+                    STORAGE.edit("wal/write/FrameWriter", """
                             flush();
                             segment.file().file().sync();
                             """, "flush();")),
@@ -73,7 +75,7 @@ final class StorageMutants {
                     "s18-cut-deletes-before-it-is-durable",
                     "Files of a suffix that is cut are deleted before what says so is durable.",
                     STORAGE.edit(
-                            "wal/LogWriter",
+                            "wal/write/BatchWriter",
                             "nameSegment(disk, directory, encoded, spare, path);\n counts.synced();",
                             """
                             for (Segment doomed : chain.sealedFrom(firstIndex)) {
@@ -83,8 +85,8 @@ final class StorageMutants {
                             nameSegment(disk, directory, encoded, spare, path);
                             counts.synced();
                             """),
-                    STORAGE.edit("wal/SegmentChain", "synchronized ActiveSegment active() {", """
-                            synchronized List<Segment> sealedFrom(long firstIndex) {
+                    STORAGE.edit("wal/segment/SegmentChain", "synchronized ActiveSegment active() {", """
+                            synchronized List<SealedSegment> sealedFrom(long firstIndex) {
                                 return sealed.stream().filter(s -> s.firstIndex() >= firstIndex).toList();
                             }
 
@@ -117,17 +119,17 @@ final class StorageMutants {
                     "What is stored as committed may go beyond what is stored.",
                     CORE.edit("RaftLog", "long hint = Math.min(commitIndex, askedIndex);", "long hint = commitIndex;"),
                     STORAGE.edit(
-                            "wal/FrameWriter",
+                            "wal/write/FrameWriter",
                             "Math.min(context.commitIndex(), after.index()),",
                             "context.commitIndex(),"),
                     STORAGE.edit(
-                            "wal/SegmentScan",
+                            "wal/format/SegmentScanner",
                             "boolean commits = header.commitIndex() <= header.lastIndexAfter();",
                             "boolean commits = true;")),
             Mutant.of(
                     "s23-failed-sync-of-the-log-is-tried-again",
                     "When a sync of the log fails it is tried once more, and succeeds with the data gone.",
-                    STORAGE.edit("wal/FrameWriter", """
+                    STORAGE.edit("wal/write/FrameWriter", """
                             flush();
                             segment.file().file().sync();
                             """, """
@@ -141,7 +143,7 @@ final class StorageMutants {
             Mutant.of(
                     "s23-failed-sync-of-the-vote-is-tried-again",
                     "When a sync of term and vote fails it is tried once more, and succeeds with the data gone.",
-                    STORAGE.edit("wal/VoteFile", """
+                    STORAGE.edit("wal/format/VoteFile", """
                             file.sync();
                             }
                             current = next;
@@ -158,14 +160,14 @@ final class StorageMutants {
                     "s23-cached-tail-is-trusted",
                     "What is read back at a start is taken for durable, though the sync for it may have failed.",
                     STORAGE.edit(
-                            "wal/TailMender",
+                            "wal/recovery/TornWriteCleaner",
                             "rewrite(file, path, new FrameCursor(file, key, from, tail.end(), PIECE_BYTES), tail.end());",
                             "")),
             Mutant.of(
                     "s25-corrupt-record-is-taken-for-a-torn-tail",
                     "Whatever can't be read ends the log, also in the middle of what was durable.",
-                    STORAGE.edit("wal/LogTail", "if (end < durableUpTo) {", "if (false) {"),
-                    STORAGE.edit("wal/LogTail", "if (witness != null) {", "if (witness != null && false) {")),
+                    STORAGE.edit("wal/recovery/TailScan", "if (end < durableUpTo) {", "if (false) {"),
+                    STORAGE.edit("wal/recovery/TailScan", "if (witness != null) {", "if (witness != null && false) {")),
             Mutant.of(
                     "s25-checksum-of-a-record-is-not-compared",
                     "An entry is read whatever has become of its bytes.",
@@ -173,25 +175,32 @@ final class StorageMutants {
             Mutant.of(
                             "s25-running-member-takes-what-another-log-has",
                             "What rots while a member runs is replaced by whatever entries have its indexes.",
-                            STORAGE.edit("wal/SealedRepair", "entry.term() != terms.termAt(entry.index())", "false"))
+                            STORAGE.edit(
+                                    "wal/repair/SealedSegmentRepair",
+                                    "entry.term() != terms.termAt(entry.index())",
+                                    "false"))
                     .ruleTestsAlone("What is in a sealed segment is hardly ever another's."),
             Mutant.of(
                     "s25-damage-in-a-sealed-segment-is-cut-away",
                     "A sealed segment that can't be read to its end ends where it can.",
-                    STORAGE.edit("wal/SealedSegments", "if (problem != null) {", "if (problem != null && false) {"),
                     STORAGE.edit(
-                            "wal/SealedSegments",
+                            "wal/segment/SealedSegmentCache",
+                            "if (problem != null) {",
+                            "if (problem != null && false) {"),
+                    STORAGE.edit(
+                            "wal/segment/SealedSegmentCache",
                             "if (result.lastCrc() != segment.lastCrc()) {",
                             "if (problem == null && result.lastCrc() != segment.lastCrc()) {"),
                     STORAGE.edit(
-                            "wal/LogRecovery",
+                            "wal/recovery/LogRecovery",
                             "if (index.end().index() < segment.limitIndex() - 1) {",
                             "if (false) {")),
             Mutant.of(
                     "s27-leftovers-of-a-torn-write-come-back",
                     "What stands behind a torn frame is not cleared, and continues whatever comes to end there.",
-                    STORAGE.edit("wal/TailMender", "clear(file, tail.end(), tail.garbageEnd());", ""),
-                    STORAGE.edit("wal/SegmentScan", "if (header.previousCrc() != lastCrc) {", "if (false) {")),
+                    STORAGE.edit("wal/recovery/TornWriteCleaner", "clear(file, tail.end(), tail.garbageEnd());", ""),
+                    STORAGE.edit(
+                            "wal/format/SegmentScanner", "if (header.previousCrc() != lastCrc) {", "if (false) {")),
             Mutant.of(
                     "s27-cut-takes-the-vote-with-it",
                     "Where a batch cuts the log, its term and vote are not stored.",
@@ -203,15 +212,19 @@ final class StorageMutants {
                     "s27-cut-suffix-of-a-sealed-segment-lives-on",
                     "A cut that begins in an earlier segment leaves that segment's entries where they are.",
                     STORAGE.edit(
-                            "wal/SegmentChain",
+                            "wal/segment/SegmentChain",
                             "} else if (live != segment.limitIndex()) {",
                             "} else if (live > segment.limitIndex()) {"),
-                    STORAGE.edit("wal/LogRecovery", "if (run.firstIndex() < limitIndex) {", "if (limitIndex > 0) {"),
-                    STORAGE.edit("wal/LogRecovery", "if (place.index() < limitIndex) {", "if (limitIndex > 0) {")),
+                    STORAGE.edit(
+                            "wal/recovery/LogRecovery",
+                            "if (run.firstIndex() < limitIndex) {",
+                            "if (limitIndex > 0) {"),
+                    STORAGE.edit(
+                            "wal/recovery/LogRecovery", "if (place.index() < limitIndex) {", "if (limitIndex > 0) {")),
             Mutant.of(
                     "l9-torn-tail-is-refused",
                     "A write that a power cut has torn keeps the log from being opened.",
-                    STORAGE.edit("wal/LogTail", "if (witness != null) {", """
+                    STORAGE.edit("wal/recovery/TailScan", "if (witness != null) {", """
                             if (witness == null && garbageEnd > end) {
                                 throw rot(path, scan, problem, "Nobody says that this");
                             }
@@ -220,14 +233,14 @@ final class StorageMutants {
             Mutant.of(
                     "l9-segment-is-named-before-it-is-durable",
                     "A new segment gets its name before its header is synced.",
-                    STORAGE.edit("wal/LogWriter", """
+                    STORAGE.edit("wal/write/BatchWriter", """
                             file.write(header.duplicate(), 0);
                             file.sync();
                             """, "file.write(header.duplicate(), 0);")),
             Mutant.of(
                     "l9-name-of-a-segment-is-not-durable",
                     "A new segment's name is not synced with its folder, and is gone after a power cut.",
-                    STORAGE.edit("wal/LogWriter", """
+                    STORAGE.edit("wal/write/BatchWriter", """
                             disk.rename(spare.path(), path);
                             disk.syncDirectory(directory);
                             """, "disk.rename(spare.path(), path);")),

@@ -30,7 +30,7 @@ final class TransferMutants {
             Mutant.of(
                     "l7-appends-that-waited-for-a-transfer-are-dropped",
                     "Appends that came during a transfer are forgotten when it comes to nothing.",
-                    RAFT.edit("runtime/Appends", """
+                    RAFT.edit("runtime/append/AppendRouter", """
                             void tick() {
                                 becomeReady();
                                 takeWhatWaits();
@@ -45,18 +45,21 @@ final class TransferMutants {
                     "s11-appends-go-on-while-leadership-is-handed-over",
                     "A leader takes appends while it hands over, so that the target never has its whole log.",
                     CORE.edit("Appending", "if (leader.transferTarget != null) {", "if (false) {"),
-                    RAFT.edit("runtime/Appends", "return node.core().transferTarget() != null;", "return false;")),
+                    RAFT.edit(
+                            "runtime/append/AppendRouter",
+                            "return node.core().transferTarget() != null;",
+                            "return false;")),
             Mutant.of(
                     "s11-transfer-is-answered-when-it-begins",
                     "Whoever asks for a transfer is told that it has come about when the target is ordered to campaign.",
-                    RAFT.edit("runtime/TransferRequests", "begun.target = transferring.target();", """
+                    RAFT.edit("runtime/leadership/LeadershipTransfers", "begun.target = transferring.target();", """
                             answer(begun, new Packet.Transferred(request.requestId(), node.term(), transferring.target()));
                             """)),
             Mutant.of(
                     "s24-transfer-to-anybody-is-asked-for-twice",
                     "A client whose answer is lost asks again for a transfer to anybody, and leadership moves on once more.",
                     RAFT.edit(
-                            "order/OpenOrder",
+                            "admin/AdminRetryState",
                             "return isAsked && !order.isRepeatable() ? unknown(why) : null;",
                             "return null;")));
 }

@@ -19,14 +19,19 @@ final class VersionMutants {
                     "l4-level-rises-whatever-others-say",
                     "The leader takes all members for knowing the protocol levels that it knows.",
                     RAFT.edit(
-                            "runtime/ClusterLevel", "common = Math.min(common, links.level(follower.member()));", "")),
+                            "runtime/peer/ProtocolLevelManager",
+                            "common = Math.min(common, links.level(follower.member()));",
+                            "")),
             Mutant.of(
                     "l4-older-versions-are-let-in",
                     "A cluster goes on with members that do not know its protocol level.",
-                    RAFT.edit("runtime/ClusterLevel", "        return now;", "        return 1;"),
-                    RAFT.edit("runtime/NodeWiring", "return node.configuration().level();", "return 1;")),
+                    RAFT.edit("runtime/peer/ProtocolLevelManager", "        return now;", "        return 1;"),
+                    RAFT.edit("runtime/node/PeerWiring", "return node.configuration().level();", "return 1;")),
             Mutant.of(
                     "l4-older-version-goes-on-with-a-newer-log",
                     "A member that went back to an older version goes on with a log that it does not understand.",
-                    STORAGE.edit("wal/LogLevel", "if (level > highest) {", "if (level > highest && highest == 0) {")));
+                    STORAGE.edit(
+                            "wal/format/ProtocolLevelCheck",
+                            "if (level > highest) {",
+                            "if (level > highest && highest == 0) {")));
 }

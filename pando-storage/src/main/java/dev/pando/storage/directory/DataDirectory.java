@@ -11,7 +11,7 @@ import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.SurveyedFile;
 import dev.pando.storage.wal.SegmentedLog;
-import dev.pando.storage.wal.SegmentedLogRepair;
+import dev.pando.storage.wal.repair.OfflineLogRepair;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
@@ -292,13 +292,13 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Reads all of a group's log, to put together again what is damaged of it. The group must not be open, nor be opened meanwhile.
      *
-     * @throws StorageException as {@link SegmentedLogRepair#examine}
+     * @throws StorageException as {@link OfflineLogRepair#examine}
      */
     public LogRepair examineGroup(long group) throws IOException {
         if (open.containsKey(group)) {
             throw new IllegalStateException("Group " + group + " is open.");
         }
-        return SegmentedLogRepair.examine(disk, groupFolder(directory, group), group, options);
+        return OfflineLogRepair.examine(disk, groupFolder(directory, group), group, options);
     }
 
     /**

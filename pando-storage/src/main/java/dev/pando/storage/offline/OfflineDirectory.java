@@ -10,8 +10,8 @@ import dev.pando.storage.LogVisitor;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.SurveyedFile;
 import dev.pando.storage.directory.DataDirectory;
-import dev.pando.storage.snapshot.SnapshotSurvey;
-import dev.pando.storage.wal.LogSurvey;
+import dev.pando.storage.snapshot.SnapshotVerifier;
+import dev.pando.storage.wal.verify.LogVerifier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,9 +64,9 @@ public final class OfflineDirectory implements AutoCloseable {
         files.add(DataDirectory.surveyIdentity(disk, path));
         for (long group : groups) {
             Path folder = DataDirectory.groupFolder(path, group);
-            SnapshotSurvey snapshots = SnapshotSurvey.of(disk, folder, group);
+            SnapshotVerifier snapshots = SnapshotVerifier.of(disk, folder, group);
             files.addAll(
-                    LogSurvey.of(disk, folder, group, snapshots.coveredUpTo()).files());
+                    LogVerifier.of(disk, folder, group, snapshots.coveredUpTo()).files());
             files.addAll(snapshots.files());
         }
         return new Verification(files, TrialStart.of(disk, path, groups));
@@ -84,10 +84,10 @@ public final class OfflineDirectory implements AutoCloseable {
         }
     }
 
-    private LogSurvey log(long group) throws IOException {
+    private LogVerifier log(long group) throws IOException {
         Path folder = DataDirectory.groupFolder(path, group);
-        return LogSurvey.of(
-                disk, folder, group, SnapshotSurvey.of(disk, folder, group).coveredUpTo());
+        return LogVerifier.of(
+                disk, folder, group, SnapshotVerifier.of(disk, folder, group).coveredUpTo());
     }
 
     /**

@@ -6,7 +6,20 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LostVoteException;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.snapshot.SnapshotFiles;
+import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.wal.format.ProtocolLevelCheck;
+import dev.pando.storage.wal.format.SealedSegment;
+import dev.pando.storage.wal.format.SegmentIndex;
+import dev.pando.storage.wal.format.SegmentNames;
+import dev.pando.storage.wal.format.VoteFile;
+import dev.pando.storage.wal.recovery.LogRecovery;
+import dev.pando.storage.wal.recovery.TornWriteCleaner;
+import dev.pando.storage.wal.segment.ActiveSegment;
+import dev.pando.storage.wal.segment.RefCountedFile;
+import dev.pando.storage.wal.segment.SealedSegmentCache;
+import dev.pando.storage.wal.segment.SegmentChain;
+import dev.pando.storage.wal.write.BatchWriter;
+import dev.pando.storage.wal.write.WriteCounts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -45,13 +58,13 @@ final class LogOpener {
     private boolean isNewestFilled;
 
     /** The parts of a store that is open. */
-    record Opened(VoteFile vote, LogWriter writer, SnapshotFiles snapshots, WriteCounts counts) {}
+    record Opened(VoteFile vote, BatchWriter writer, FileSnapshotStore snapshots, WriteCounts counts) {}
 
     /** As {@link SegmentedLog#open} says. */
     Opened open(boolean mustExist) throws IOException {
         boolean hasVote = disk.exists(votePath);
         List<Long> sequences = SegmentNames.sequences(disk.list(log));
-        boolean hasSnapshots = SnapshotFiles.areIn(disk, directory);
+        boolean hasSnapshots = FileSnapshotStore.areIn(disk, directory);
         checkHasVote(hasVote, !sequences.isEmpty() || hasSnapshots, mustExist);
         if (!hasVote) {
             disk.createDirectories(log);
@@ -71,15 +84,15 @@ final class LogOpener {
     }
 
     private Opened open(List<Long> sequences, VoteFile vote) throws IOException {
-        SnapshotFiles snapshots = SnapshotFiles.find(disk, directory, group, options);
-        Map<Segment, SegmentIndex> rebuilt = new LinkedHashMap<>();
+        FileSnapshotStore snapshots = FileSnapshotStore.find(disk, directory, group, options);
+        Map<SealedSegment, SegmentIndex> rebuilt = new LinkedHashMap<>();
         LogRecovery.Found found =
                 LogRecovery.read(disk, log, group, sequences, vote.log(), snapshots, (segment, index) -> {
                     if (rebuilt.size() < MAX_REBUILT) { // others are made once more when they are read
                         rebuilt.put(segment, index);
                     }
                 });
-        LogLevel.check(
+        ProtocolLevelCheck.check(
                 log,
                 found.configurations().values(),
                 snapshots.point().configuration().configuration(),
@@ -99,7 +112,7 @@ final class LogOpener {
             return restart(vote, found, snapshots.point());
         }
         deleteAll(leftovers(disk.list(log), found));
-        rebuilt.forEach((segment, index) -> SealedSegments.writeSidecar(disk, segment, index, options.notices()));
+        rebuilt.forEach((segment, index) -> SealedSegmentCache.writeSidecar(disk, segment, index, options.notices()));
         return start(vote, found, snapshots);
     }
 
@@ -114,7 +127,8 @@ final class LogOpener {
                         point.index(),
                         point.term());
         deleteAll(disk.list(log).stream().filter(SegmentNames::isUnfinished).toList());
-        LogWriter.createAfter(disk, log, group, options, found.active().header().sequence() + 1, point);
+        BatchWriter.createAfter(
+                disk, log, group, options, found.active().header().sequence() + 1, point);
         isNewestFilled = true;
         return open(SegmentNames.sequences(disk.list(log)), vote);
     }
@@ -133,7 +147,7 @@ final class LogOpener {
     }
 
     private void createFirst(VoteFile vote, boolean mustExist) throws IOException {
-        if (vote.log().sequence() > 0 || SnapshotFiles.areIn(disk, directory)) {
+        if (vote.log().sequence() > 0 || FileSnapshotStore.areIn(disk, directory)) {
             throw CorruptLogException.missing(
                     log, "the log's files are missing, although this member has been at work.");
         }
@@ -142,15 +156,16 @@ final class LogOpener {
         }
         disk.createDirectories(log);
         deleteAll(disk.list(log).stream().filter(SegmentNames::isUnfinished).toList());
-        LogWriter.createFirst(disk, log, group, options);
+        BatchWriter.createFirst(disk, log, group, options);
         isNewestFilled = true;
     }
 
-    private Opened start(VoteFile vote, LogRecovery.Found found, SnapshotFiles snapshots) throws IOException {
+    private Opened start(VoteFile vote, LogRecovery.Found found, FileSnapshotStore snapshots) throws IOException {
         try (Disk.File end = disk.open(found.activePath())) {
-            TailMender.mend(end, found.activePath(), found.active().header().key(), found.tail(), options.notices());
+            TornWriteCleaner.mend(
+                    end, found.activePath(), found.active().header().key(), found.tail(), options.notices());
         }
-        SharedFile file = new SharedFile(disk.openBlocks(found.activePath()));
+        RefCountedFile file = new RefCountedFile(disk.openBlocks(found.activePath()));
         try {
             ActiveSegment active = new ActiveSegment(
                     found.activePath(),
@@ -160,8 +175,15 @@ final class LogOpener {
                     found.tail().index());
             WriteCounts counts = new WriteCounts();
             SegmentChain chain = new SegmentChain(found.sealed(), active);
-            LogWriter writer = new LogWriter(
-                    disk, log, options, chain, new SealedSegments(disk, options.notices()), snapshots, found, counts);
+            BatchWriter writer = new BatchWriter(
+                    disk,
+                    log,
+                    options,
+                    chain,
+                    new SealedSegmentCache(disk, options.notices()),
+                    snapshots,
+                    found,
+                    counts);
             if (isNewestFilled) {
                 writer.beginFilled();
             }

@@ -14,7 +14,13 @@ import dev.pando.storage.Scrub;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
-import dev.pando.storage.snapshot.SnapshotFiles;
+import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.wal.format.LogPosition;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.VoteFile;
+import dev.pando.storage.wal.write.BatchPlan;
+import dev.pando.storage.wal.write.BatchWriter;
+import dev.pando.storage.wal.write.WriteCounts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,8 +40,8 @@ public final class SegmentedLog implements LogStore {
     public static final int FORMAT = SegmentHeader.FORMAT;
 
     private final VoteFile vote;
-    private final LogWriter writer;
-    private final SnapshotFiles snapshots;
+    private final BatchWriter writer;
+    private final FileSnapshotStore snapshots;
     private final WriteCounts counts;
     private final HardState recoveredHardState;
     private final StoredLog recoveredLog;
@@ -109,7 +115,7 @@ public final class SegmentedLog implements LogStore {
         }
         writer.check(plan);
         try {
-            LogWriter.@Nullable Prepared prepared = plan.changesLog() ? writer.prepare(plan) : null;
+            BatchWriter.@Nullable Prepared prepared = plan.changesLog() ? writer.prepare(plan) : null;
             if (state != null && !state.equals(vote.state())) {
                 vote.save(state, writer.durable());
                 counts.hardStateSynced();

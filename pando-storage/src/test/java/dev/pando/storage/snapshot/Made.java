@@ -65,7 +65,7 @@ public final class Made {
 
     public static Made of(SnapshotPoint point, byte[] content, long seed) throws IOException {
         LogOptions options = LogOptions.defaults().withRandom(new SplittableRandom(seed));
-        SnapshotStore store = SnapshotFiles.find(new MemoryDisk(), Path.of("/other"), GROUP, options);
+        SnapshotStore store = FileSnapshotStore.find(new MemoryDisk(), Path.of("/other"), GROUP, options);
         take(store, point, content);
         try (SnapshotStore.Reader reader = Objects.requireNonNull(store.open())) {
             SnapshotStore.Snapshot snapshot = reader.snapshot();

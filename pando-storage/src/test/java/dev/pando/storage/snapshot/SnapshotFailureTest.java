@@ -11,6 +11,7 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.snapshot.format.ChunkFormat;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.SegmentedLog;
@@ -331,7 +332,7 @@ class SnapshotFailureTest {
     void memory_does_not_grow_with_the_snapshot() throws IOException {
         CountingDisk disk = new CountingDisk();
         LogOptions options = LogOptions.defaults().withRandom(new SplittableRandom(1));
-        SnapshotFiles store = SnapshotFiles.find(disk, GROUP, 7, options);
+        FileSnapshotStore store = FileSnapshotStore.find(disk, GROUP, 7, options);
         byte[] megabyte = new byte[1 << 20];
         new SplittableRandom(1).nextBytes(megabyte);
         try (SnapshotStore.Writer writer = store.create(Made.point(5, 1))) {
@@ -340,7 +341,7 @@ class SnapshotFailureTest {
             }
             assertThat(writer.finish()).isTrue();
         }
-        assertThat(disk.largestWrite()).isLessThanOrEqualTo(Chunks.HEAD_BYTES + Chunks.MAX_CONTENT_BYTES);
-        assertThat(disk.largestUnsynced()).isLessThanOrEqualTo((4L << 20) + 2 * Chunks.MAX_CONTENT_BYTES);
+        assertThat(disk.largestWrite()).isLessThanOrEqualTo(ChunkFormat.HEAD_BYTES + ChunkFormat.MAX_CONTENT_BYTES);
+        assertThat(disk.largestUnsynced()).isLessThanOrEqualTo((4L << 20) + 2 * ChunkFormat.MAX_CONTENT_BYTES);
     }
 }

@@ -8,6 +8,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.snapshot.format.ChunkFormat;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,10 +29,10 @@ class SnapshotRotTest {
     private final Made made;
 
     SnapshotRotTest() throws IOException {
-        byte[] content = Made.content(4, 2 * Chunks.MAX_CONTENT_BYTES + 100);
-        Arrays.fill(content, 0, Chunks.MAX_CONTENT_BYTES - 100, (byte) 7);
+        byte[] content = Made.content(4, 2 * ChunkFormat.MAX_CONTENT_BYTES + 100);
+        Arrays.fill(content, 0, ChunkFormat.MAX_CONTENT_BYTES - 100, (byte) 7);
         new SplittableRandom(3).nextBytes(content);
-        Arrays.fill(content, 0, Chunks.MAX_CONTENT_BYTES - 100, (byte) 7);
+        Arrays.fill(content, 0, ChunkFormat.MAX_CONTENT_BYTES - 100, (byte) 7);
         made = Made.of(Made.point(5, 2), content, 1);
     }
 
@@ -41,7 +42,7 @@ class SnapshotRotTest {
 
     /** What is damaged in it: found when it is opened, or when it is read. */
     private static CorruptLogException damageIn(MemoryDisk disk) throws IOException {
-        SnapshotFiles store = SnapshotFiles.find(disk, GROUP, 7, OPTIONS);
+        FileSnapshotStore store = FileSnapshotStore.find(disk, GROUP, 7, OPTIONS);
         if (store.current() == null) {
             try {
                 assertThat(store.covers(5)).isFalse();
@@ -60,7 +61,7 @@ class SnapshotRotTest {
     @Test
     void s25_any_flipped_bit_is_found() throws IOException {
         MemoryDisk disk = holding(made.file());
-        assertThat(Made.readCurrent(SnapshotFiles.find(disk, GROUP, 7, OPTIONS)))
+        assertThat(Made.readCurrent(FileSnapshotStore.find(disk, GROUP, 7, OPTIONS)))
                 .isEqualTo(made.content());
         int length = made.file().length;
         for (int at = 0; at < length; at++) {
@@ -114,12 +115,12 @@ class SnapshotRotTest {
 
     @Test
     void a_chunk_of_another_place_or_another_snapshot_is_found() throws IOException {
-        byte[] content = new byte[3 * Chunks.MAX_CONTENT_BYTES];
+        byte[] content = new byte[3 * ChunkFormat.MAX_CONTENT_BYTES];
         new SplittableRandom(1).nextBytes(content);
         byte[] one = Made.of(Made.point(5, 2), content, 1).file();
         byte[] two = Made.of(Made.point(5, 2), content, 2).file();
-        int chunk = Chunks.HEAD_BYTES + Chunks.MAX_CONTENT_BYTES;
-        int first = one.length - Chunks.HEAD_BYTES - Chunks.END_BYTES - 3 * chunk;
+        int chunk = ChunkFormat.HEAD_BYTES + ChunkFormat.MAX_CONTENT_BYTES;
+        int first = one.length - ChunkFormat.HEAD_BYTES - ChunkFormat.END_BYTES - 3 * chunk;
         byte[] stranger = one.clone();
         System.arraycopy(two, first, stranger, first, chunk);
         assertThat(damageIn(holding(stranger)).offset()).isEqualTo(first);
@@ -134,12 +135,12 @@ class SnapshotRotTest {
 
     @Test
     void what_is_of_another_group_a_newer_format_or_misnamed_is_refused_by_name() throws IOException {
-        assertThatThrownBy(() -> SnapshotFiles.find(holding(made.file()), GROUP, 8, OPTIONS))
+        assertThatThrownBy(() -> FileSnapshotStore.find(holding(made.file()), GROUP, 8, OPTIONS))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("belongs to group 0000000000000007, not to group 0000000000000008");
         Path elsewhere = FILE.resolveSibling("0000000000000006-0000000000000002.snapshot");
-        assertThatThrownBy(
-                        () -> SnapshotFiles.find(MemoryDisk.holding(Map.of(elsewhere, made.file())), GROUP, 7, OPTIONS))
+        assertThatThrownBy(() ->
+                        FileSnapshotStore.find(MemoryDisk.holding(Map.of(elsewhere, made.file())), GROUP, 7, OPTIONS))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("was written as the snapshot of entry 5");
         byte[] newer = made.file();
@@ -148,7 +149,7 @@ class SnapshotRotTest {
         crc.update(header.slice(0, 16));
         crc.update(header.slice(20, header.getInt(12) - 20));
         header.putInt(16, (int) crc.getValue());
-        assertThatThrownBy(() -> SnapshotFiles.find(holding(newer), GROUP, 7, OPTIONS))
+        assertThatThrownBy(() -> FileSnapshotStore.find(holding(newer), GROUP, 7, OPTIONS))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining(FILE + " is of format 2")
                 .hasMessageContaining("newer version of Pando");
@@ -157,7 +158,7 @@ class SnapshotRotTest {
     @Test
     void a_flip_between_disk_and_memory_is_found() throws IOException {
         MemoryDisk disk = holding(made.file());
-        SnapshotFiles store = SnapshotFiles.find(disk, GROUP, 7, OPTIONS);
+        FileSnapshotStore store = FileSnapshotStore.find(disk, GROUP, 7, OPTIONS);
         try (SnapshotStore.Reader reader = store.open()) {
             assertThat(reader).isNotNull();
             disk.flipRead(1);

@@ -14,33 +14,33 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 
 /** A small log with all that a log can have, to be damaged in tests. */
-final class Damage {
-    static final Path DIRECTORY = Path.of("/group");
-    static final Path LOG = DIRECTORY.resolve("log");
-    static final int SEGMENT_BYTES = 8 << 10;
+public final class Damage {
+    public static final Path DIRECTORY = Path.of("/group");
+    public static final Path LOG = DIRECTORY.resolve("log");
+    public static final int SEGMENT_BYTES = 8 << 10;
 
     private static final int SEGMENTS = 4;
 
     private Damage() {}
 
     /** What is on the disk, and what it means. */
-    record Stored(NavigableMap<Path, byte[]> files, List<LogEntry> entries) {
-        MemoryDisk disk() {
+    public record Stored(NavigableMap<Path, byte[]> files, List<LogEntry> entries) {
+        public MemoryDisk disk() {
             return MemoryDisk.holding(files);
         }
 
         /** The segments' files, oldest first. */
-        List<Path> segments() {
+        public List<Path> segments() {
             return files.keySet().stream()
                     .filter(path -> path.toString().endsWith(".log"))
                     .toList();
         }
 
-        Path active() {
+        public Path active() {
             return segments().get(segments().size() - 1);
         }
 
-        byte[] bytes(Path path) {
+        public byte[] bytes(Path path) {
             byte[] bytes = files.get(path);
             if (bytes == null) {
                 throw new IllegalArgumentException(path + " is not there.");
@@ -49,16 +49,16 @@ final class Damage {
         }
     }
 
-    static LogOptions options() {
+    public static LogOptions options() {
         return LogOptions.defaults().withSegmentBytes(SEGMENT_BYTES).withRandom(new SplittableRandom(5));
     }
 
-    static LogStore open(Disk disk) throws IOException {
+    public static LogStore open(Disk disk) throws IOException {
         return SegmentedLog.open(disk, DIRECTORY, LogModel.GROUP, options(), true);
     }
 
     /** Three segments and more, with cuts within them and across them; closed in order, or cut off by a power loss. */
-    static Stored log(boolean closed) throws IOException {
+    public static Stored log(boolean closed) throws IOException {
         MemoryDisk disk = new MemoryDisk();
         LogStore store = SegmentedLog.open(disk, DIRECTORY, LogModel.GROUP, options(), false);
         LogModel model = new LogModel(4, 300);

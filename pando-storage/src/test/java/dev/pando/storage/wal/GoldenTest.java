@@ -20,6 +20,7 @@ import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.SegmentHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

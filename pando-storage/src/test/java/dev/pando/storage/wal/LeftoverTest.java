@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.FrameHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

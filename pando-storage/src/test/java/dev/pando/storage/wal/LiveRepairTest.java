@@ -13,6 +13,8 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentNames;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -336,8 +338,7 @@ class LiveRepairTest {
         assertThatThrownBy(() -> Damage.open(disk))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining(aside + " is damaged");
-        SegmentedLogRepairTest.repair(
-                SegmentedLogRepairTest.examine(disk), SegmentedLogRepairTest.having(stored.entries()));
+        OfflineLogRepairTest.repair(OfflineLogRepairTest.examine(disk), OfflineLogRepairTest.having(stored.entries()));
         try (LogStore store = Damage.open(disk)) {
             assertThat(LogModel.readAll(store)).isEqualTo(stored.entries());
             Made.take(store.snapshots(), Made.point(20, 1), Made.content(1, 10));
@@ -385,8 +386,8 @@ class LiveRepairTest {
                 assertThat(LogModel.readAll(again)).as("seed %s", seed).isEqualTo(stored.entries());
             } catch (CorruptLogException e) {
                 damaged++;
-                SegmentedLogRepairTest.repair(
-                        SegmentedLogRepairTest.examine(disk), SegmentedLogRepairTest.having(stored.entries()));
+                OfflineLogRepairTest.repair(
+                        OfflineLogRepairTest.examine(disk), OfflineLogRepairTest.having(stored.entries()));
             }
             try (LogStore again = Damage.open(disk)) {
                 assertThat(LogModel.readAll(again)).as("seed %s", seed).isEqualTo(stored.entries());

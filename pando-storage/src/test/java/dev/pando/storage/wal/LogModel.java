@@ -15,6 +15,8 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.wal.format.LogEnd;
+import dev.pando.storage.wal.format.SegmentScanner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * What a log store must hold, in the simplest words: a list of entries, a snapshot that they may begin after, a term and a vote.
  * After a batch that was not acknowledged, several states are legal: whatever the batch, carried out step by step, went through.
  */
-final class LogModel {
-    static final long GROUP = 7;
+public final class LogModel {
+    public static final long GROUP = 7;
 
     private final SplittableRandom random;
     private final int maxPayloadBytes;
@@ -64,7 +66,7 @@ final class LogModel {
         LogEnd endAt(long index) {
             return index == start.index()
                     ? new LogEnd(index, start.term(), start.timeMs())
-                    : SegmentScan.endOf(entries.get((int) (index - start.index()) - 1));
+                    : SegmentScanner.endOf(entries.get((int) (index - start.index()) - 1));
         }
 
         boolean has(SnapshotPoint point) {
@@ -312,7 +314,7 @@ final class LogModel {
         assertThat(store.baseIndex()).as(when).isEqualTo(base);
     }
 
-    static List<LogEntry> readAll(LogStore store) throws IOException {
+    public static List<LogEntry> readAll(LogStore store) throws IOException {
         return store.read(store.baseIndex() + 1, Long.MAX_VALUE, Integer.MAX_VALUE);
     }
 

@@ -1,8 +1,8 @@
 package dev.pando.storage.wal;
 
-import static dev.pando.storage.wal.SegmentedLogRepairTest.examine;
-import static dev.pando.storage.wal.SegmentedLogRepairTest.having;
-import static dev.pando.storage.wal.SegmentedLogRepairTest.repair;
+import static dev.pando.storage.wal.OfflineLogRepairTest.examine;
+import static dev.pando.storage.wal.OfflineLogRepairTest.having;
+import static dev.pando.storage.wal.OfflineLogRepairTest.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

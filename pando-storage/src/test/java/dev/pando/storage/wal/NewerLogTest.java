@@ -18,6 +18,15 @@ import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.BadFrameException;
+import dev.pando.storage.wal.format.Checksum;
+import dev.pando.storage.wal.format.Frame;
+import dev.pando.storage.wal.format.FrameCursor;
+import dev.pando.storage.wal.format.FrameHeader;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentKey;
+import dev.pando.storage.wal.repair.OfflineLogRepair;
+import dev.pando.storage.wal.verify.SegmentVerifier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -100,8 +109,8 @@ class NewerLogTest {
     void itIsNotMendedEither() throws IOException {
         MemoryDisk disk = raised(30);
         disk.flip(GROUP.resolve("log/0000000000000002.log"), 5000, 1);
-        assertUnchanged(disk, TOO_NEW, () -> SegmentedLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(1)));
-        assertThat(SegmentedLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(2))
+        assertUnchanged(disk, TOO_NEW, () -> OfflineLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(1)));
+        assertThat(OfflineLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(2))
                         .next())
                 .isNotNull();
     }
@@ -121,8 +130,8 @@ class NewerLogTest {
                 "Entry 4 of the log can't be read. The record is of kind 9, which this version does not know: a newer"
                         + " one wrote it. Start that version of Pando, or a newer one.";
         assertUnchanged(disk, refusal, () -> open(disk, 1));
-        assertUnchanged(disk, refusal, () -> SegmentedLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(1)));
-        assertThat(SegmentSurvey.of(disk, GROUP.resolve("log"), LogModel.GROUP, 1)
+        assertUnchanged(disk, refusal, () -> OfflineLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(1)));
+        assertThat(SegmentVerifier.of(disk, GROUP.resolve("log"), LogModel.GROUP, 1)
                         .findings())
                 .singleElement()
                 .satisfies(finding -> {

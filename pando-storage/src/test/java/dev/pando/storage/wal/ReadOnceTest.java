@@ -14,6 +14,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.SegmentNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -17,6 +17,8 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.repair.OfflineLogRepair;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -101,7 +103,7 @@ class RepairByLeaderTest {
     }
 
     private static LogRepair examine(MemoryDisk disk) throws IOException {
-        return SegmentedLogRepair.examine(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options());
+        return OfflineLogRepair.examine(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options());
     }
 
     /** @return false if the leader has dropped what is asked for */

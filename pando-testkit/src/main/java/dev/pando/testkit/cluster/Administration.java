@@ -8,7 +8,7 @@ import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.runtime.LocalMember;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;

@@ -14,9 +14,9 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.Startup;
-import dev.pando.runtime.Witness;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.env.CoreObserver;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LostVoteException;
 import dev.pando.storage.StorageFullException;
@@ -228,9 +228,10 @@ public final class Cluster implements Machine.Owner {
         List<String> others = addresses(machine);
         hints.put(machine, others);
         RaftException refusal = admission == null
-                ? machine.start(Startup.Intent.START, others)
+                ? machine.start(MemberBootstrap.Intent.START, others)
                 : machine.start(
-                        Startup.Intent.JOIN, new Admission(others, admission.isReplica(), admission.replaced()));
+                        MemberBootstrap.Intent.JOIN,
+                        new Admission(others, admission.isReplica(), admission.replaced()));
         if (refusal != null) {
             refused(machine, refusal);
         } else if (machine.member() != null) {
@@ -376,7 +377,7 @@ public final class Cluster implements Machine.Owner {
         machine.kill();
         machine.disk().wipe();
         history.damaged(machine);
-        RaftException refusal = machine.start(Startup.Intent.RESUME, List.of());
+        RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, List.of());
         if (!(refusal instanceof InvalidDataException)) {
             onViolation.accept(
                     new Violation("EmptyStorage", machine + " was wiped, and resumed as if nothing were: " + refusal));
@@ -535,7 +536,7 @@ public final class Cluster implements Machine.Owner {
     // What becomes of its machines
 
     @Override
-    public Witness witness(Machine machine) {
+    public CoreObserver witness(Machine machine) {
         return history.witness(machine);
     }
 
@@ -630,7 +631,8 @@ public final class Cluster implements Machine.Owner {
             start(machine);
             return;
         }
-        boolean isDamaged = disks.hasDamage(machine) || (disks.wasDamaged(machine) && Startup.isMendable(refusal));
+        boolean isDamaged =
+                disks.hasDamage(machine) || (disks.wasDamaged(machine) && MemberBootstrap.isMendable(refusal));
         if (isDamaged && isUnusable) {
             reached.reached(Situation.DAMAGE_FOUND);
             mend(machine, refusal);
@@ -642,7 +644,7 @@ public final class Cluster implements Machine.Owner {
 
     /** The others have what is damaged there, and have to be able to help. */
     private void mend(Machine machine, RaftException refusal) {
-        if (!Startup.isMendable(refusal)) {
+        if (!MemberBootstrap.isMendable(refusal)) {
             onViolation.accept(new Violation(
                     "MembersComeBack",
                     machine + " is damaged, and asks nobody for help: " + refusal.getMessage(),

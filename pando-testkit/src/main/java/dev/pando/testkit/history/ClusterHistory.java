@@ -8,7 +8,7 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
-import dev.pando.runtime.Witness;
+import dev.pando.runtime.env.CoreObserver;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
@@ -154,7 +154,7 @@ public final class ClusterHistory {
     }
 
     /** Sees for the history what a member on this machine does. */
-    public Witness witness(Machine machine) {
+    public CoreObserver witness(Machine machine) {
         return new MemberWitness(machine);
     }
 
@@ -169,7 +169,7 @@ public final class ClusterHistory {
     }
 
     /** One process of a member. */
-    private final class MemberWitness implements Witness {
+    private final class MemberWitness implements CoreObserver {
         private final Machine machine;
         private @Nullable MemberHistory known;
 

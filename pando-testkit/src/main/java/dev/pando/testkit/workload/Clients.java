@@ -4,9 +4,9 @@ import dev.pando.Appended;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
-import dev.pando.client.ClientOnLoop;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.LocalMember;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.cluster.Standing;
@@ -186,7 +186,8 @@ public final class Clients implements Load {
                 }
             });
             machine.startClient((loop, transport) -> {
-                ClientOnLoop client = new ClientOnLoop(loop, transport, dice.split(), addresses, plan.sessionTtlMs());
+                ThreadlessClient client =
+                        new ThreadlessClient(loop, transport, dice.split(), addresses, plan.sessionTtlMs());
                 Remote remote = new Remote(dice, machine, client);
                 remotes.add(remote);
                 remote.begin();
@@ -284,10 +285,10 @@ public final class Clients implements Load {
     /** A program of its own. */
     private final class Remote extends Client {
         private final Machine machine;
-        private final ClientOnLoop client;
+        private final ThreadlessClient client;
         private final int name = names++;
 
-        Remote(Dice dice, Machine machine, ClientOnLoop client) {
+        Remote(Dice dice, Machine machine, ThreadlessClient client) {
             super(dice);
             this.machine = machine;
             this.client = client;

@@ -1,7 +1,7 @@
 package dev.pando.testkit.workload;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.LocalMember;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.world.Machine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -5,9 +5,9 @@ import dev.pando.CompactionPolicy;
 import dev.pando.Consistency;
 import dev.pando.MachinesStatus;
 import dev.pando.RaftOptions;
-import dev.pando.client.ClientOnLoop;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.LocalMember;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.plan.Plan;
@@ -101,7 +101,7 @@ final class MachinesOnLog implements Store {
     }
 
     @Override
-    public CompletableFuture<Appended> write(ClientOnLoop client, byte[] payload) {
+    public CompletableFuture<Appended> write(ThreadlessClient client, byte[] payload) {
         return where(client.submit(KeyValueMachine.TYPE, payload));
     }
 
@@ -122,7 +122,7 @@ final class MachinesOnLog implements Store {
     }
 
     @Override
-    public CompletableFuture<Long> read(ClientOnLoop client, int key) {
+    public CompletableFuture<Long> read(ThreadlessClient client, int key) {
         return client.read(KeyValueMachine.TYPE, KeyValueMachine.query(key), consistency())
                 .thenApply(KeyValueMachine.Answer::value);
     }

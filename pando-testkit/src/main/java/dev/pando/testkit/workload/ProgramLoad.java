@@ -3,7 +3,7 @@ package dev.pando.testkit.workload;
 import dev.pando.Appended;
 import dev.pando.Entry;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.LocalMember;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.ProgramUnderTest;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;

@@ -1,9 +1,9 @@
 package dev.pando.testkit.workload;
 
 import dev.pando.Appended;
-import dev.pando.client.ClientOnLoop;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.LocalMember;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.Reached;
@@ -64,7 +64,7 @@ final class ProgramsOnLog implements Store {
     }
 
     @Override
-    public CompletableFuture<Appended> write(ClientOnLoop client, byte[] payload) {
+    public CompletableFuture<Appended> write(ThreadlessClient client, byte[] payload) {
         return client.append(payload);
     }
 
@@ -74,7 +74,7 @@ final class ProgramsOnLog implements Store {
     }
 
     @Override
-    public CompletableFuture<Long> read(ClientOnLoop client, int key) {
+    public CompletableFuture<Long> read(ThreadlessClient client, int key) {
         throw new UnsupportedOperationException("What programs make of the log is their own.");
     }
 

@@ -1,9 +1,9 @@
 package dev.pando.testkit.workload;
 
 import dev.pando.Appended;
-import dev.pando.client.ClientOnLoop;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.LocalMember;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.world.Machine;
 import java.util.List;
@@ -24,13 +24,13 @@ interface Store {
     CompletableFuture<Long> read(Machine machine, LocalMember member, int key);
 
     /** Writes a {@link Payload} through a program that is no member. */
-    CompletableFuture<Appended> write(ClientOnLoop client, byte[] payload);
+    CompletableFuture<Appended> write(ThreadlessClient client, byte[] payload);
 
     /** Whether a program that is no member can read. */
     boolean areReadRemotely();
 
     /** Reads a key through a program that is no member, linearizably. */
-    CompletableFuture<Long> read(ClientOnLoop client, int key);
+    CompletableFuture<Long> read(ThreadlessClient client, int key);
 
     /** Whether a machine has made everything of the log up to an index, and no more. */
     boolean isAt(Machine machine, long index);

@@ -2,13 +2,13 @@ package dev.pando.testkit.world;
 
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
-import dev.pando.client.ClientLoop;
+import dev.pando.client.connection.ClientLoop;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.Loop;
-import dev.pando.runtime.Startup;
-import dev.pando.runtime.Witness;
+import dev.pando.internal.EventLoop;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.env.CoreObserver;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.transport.Transport;
@@ -59,8 +59,8 @@ public final class Machine {
     /** Who hears what becomes of a machine's process. */
     public interface Owner {
         /** Sees what the rules of the member do that is about to start. */
-        default Witness witness(Machine machine) {
-            return Witness.NONE;
+        default CoreObserver witness(Machine machine) {
+            return CoreObserver.NONE;
         }
 
         /** A member runs. Its programs begin here; they run on {@code executor}, and end with the process. */
@@ -193,12 +193,12 @@ public final class Machine {
      * @param admission whom it asks to be let in, and as what, where it has not got in before
      * @return null if it runs, or why it does not; also null where the disk died in the middle, and the process with it
      */
-    public @Nullable RaftException start(Startup.Intent intent, Admission admission) {
+    public @Nullable RaftException start(MemberBootstrap.Intent intent, Admission admission) {
         SimulatedProcess begun = begin(owner.witness(this));
         RaftOptions options = options(admission);
-        Startup.Started started;
+        MemberBootstrap.Started started;
         try {
-            started = new Startup(begun, options).up(intent, address(), admission.via());
+            started = new MemberBootstrap(begun, options).up(intent, address(), admission.via());
         } catch (RaftException e) {
             if (!disk.isDead()) {
                 disk.kill();
@@ -226,7 +226,7 @@ public final class Machine {
                 owner.stopped(this, cause instanceof CompletionException wrapped ? wrapped.getCause() : cause);
             }
         });
-        Loop programs = begun.loop(pace, failure -> owner.broke(this, failure));
+        EventLoop programs = begun.loop(pace, failure -> owner.broke(this, failure));
         owner.started(this, up, programs);
         return null;
     }
@@ -239,7 +239,7 @@ public final class Machine {
     }
 
     /** Starts a member as most are: as a voter, in nobody's place. */
-    public @Nullable RaftException start(Startup.Intent intent, List<String> via) {
+    public @Nullable RaftException start(MemberBootstrap.Intent intent, List<String> via) {
         return start(intent, new Admission(via, false, null));
     }
 
@@ -250,11 +250,11 @@ public final class Machine {
      * @param then hears of the end, unless the process came to another one: null if the member can be started
      */
     public void mend(List<String> via, Consumer<@Nullable Throwable> then) {
-        SimulatedProcess begun = begin(Witness.NONE);
+        SimulatedProcess begun = begin(CoreObserver.NONE);
         mending = begun;
         CompletableFuture<Void> whole;
         try {
-            whole = new Startup(begun, options(new Admission(via, false, null)))
+            whole = new MemberBootstrap(begun, options(new Admission(via, false, null)))
                     .mend(address(), via)
                     .whole();
         } catch (RaftException e) {
@@ -274,7 +274,7 @@ public final class Machine {
 
     /** Starts a client's process: a loop and a transport for it. */
     public void startClient(ClientStart client) {
-        SimulatedProcess begun = begin(Witness.NONE);
+        SimulatedProcess begun = begin(CoreObserver.NONE);
         Consumer<Throwable> onFailure = failure -> owner.broke(this, failure);
         client.start(new SimulatedClientLoop(begun.loop(pace, onFailure)), begun.transport());
     }
@@ -285,7 +285,7 @@ public final class Machine {
         void start(ClientLoop loop, Transport transport);
     }
 
-    private SimulatedProcess begin(Witness witness) {
+    private SimulatedProcess begin(CoreObserver witness) {
         if (process != null) {
             throw new IllegalStateException("A process runs on " + host + " already.");
         }

@@ -1,6 +1,6 @@
 package dev.pando.testkit.world;
 
-import dev.pando.client.ClientLoop;
+import dev.pando.client.connection.ClientLoop;
 
 /** A simulated loop, as clients know loops. */
 final class SimulatedClientLoop implements ClientLoop {

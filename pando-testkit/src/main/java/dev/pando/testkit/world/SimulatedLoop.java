@@ -1,6 +1,6 @@
 package dev.pando.testkit.world;
 
-import dev.pando.runtime.Loop;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.testing.ManualScheduler;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * A loop on virtual time: its tasks begin after a delay drawn for each run of them, and what came together runs
  * together.
  */
-final class SimulatedLoop implements Loop {
+final class SimulatedLoop implements EventLoop {
     private final ManualScheduler scheduler;
     private final MachineClock clock;
     private final Pace pace;

@@ -1,9 +1,9 @@
 package dev.pando.testkit.world;
 
 import dev.pando.core.CoreOptions;
-import dev.pando.runtime.Environment;
-import dev.pando.runtime.Loop;
-import dev.pando.runtime.Witness;
+import dev.pando.internal.EventLoop;
+import dev.pando.runtime.env.CoreObserver;
+import dev.pando.runtime.env.Environment;
 import dev.pando.storage.Disk;
 import dev.pando.transport.Transport;
 import dev.pando.transport.testing.MemoryTransport;
@@ -16,7 +16,7 @@ final class SimulatedProcess implements Environment {
     private final World world;
     private final Machine machine;
     private final Dice dice;
-    private final Witness witness;
+    private final CoreObserver witness;
     private final int highestLevel;
 
     /** How the names of those loops end that a slow disk makes slow. */
@@ -25,7 +25,7 @@ final class SimulatedProcess implements Environment {
     private final MemoryTransport transport;
     private final List<SimulatedLoop> loops = new ArrayList<>();
 
-    SimulatedProcess(World world, Machine machine, Dice dice, Witness witness, int highestLevel) {
+    SimulatedProcess(World world, Machine machine, Dice dice, CoreObserver witness, int highestLevel) {
         this.world = world;
         this.machine = machine;
         this.dice = dice;
@@ -35,7 +35,7 @@ final class SimulatedProcess implements Environment {
     }
 
     @Override
-    public Loop loop(String name, Consumer<Throwable> onFailure) {
+    public EventLoop loop(String name, Consumer<Throwable> onFailure) {
         boolean isMachines = name.endsWith("-machines"); // which write snapshots between commands
         boolean waitsForDisk = DISK_LOOPS.stream().anyMatch(name::endsWith) || (isMachines && dice.nextBoolean());
         Pace ofDisk = name.endsWith("-snapshots") || isMachines ? machine.snapshotPace() : machine.diskPace();
@@ -85,7 +85,7 @@ final class SimulatedProcess implements Environment {
     }
 
     @Override
-    public Witness witness() {
+    public CoreObserver witness() {
         return witness;
     }
 

@@ -4,10 +4,10 @@ import dev.pando.CompactionPolicy;
 import dev.pando.Machine;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.runtime.Environment;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.Loop;
-import dev.pando.runtime.Startup;
+import dev.pando.internal.EventLoop;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.env.Environment;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.Disk;
 import dev.pando.testkit.world.Dice;
 import dev.pando.transport.Transport;
@@ -45,18 +45,19 @@ final class CountedCluster {
     private final LocalMember leader;
 
     CountedCluster() {
-        leader = up(1, Startup.Intent.START, List.of());
-        up(2, Startup.Intent.JOIN, List.of(address(1)));
-        up(3, Startup.Intent.JOIN, List.of(address(1)));
+        leader = up(1, MemberBootstrap.Intent.START, List.of());
+        up(2, MemberBootstrap.Intent.JOIN, List.of(address(1)));
+        up(3, MemberBootstrap.Intent.JOIN, List.of(address(1)));
     }
 
-    private LocalMember up(int number, Startup.Intent intent, List<String> via) {
+    private LocalMember up(int number, MemberBootstrap.Intent intent, List<String> via) {
         RaftOptions options = Raft.options()
                 .dataDir(Path.of("/data"))
                 .segmentBytes(SEGMENT_BYTES)
                 .compaction(CompactionPolicy.never())
                 .machine(Counter.TYPE, Counter::new);
-        Startup.Started started = new Startup(new Host(number), options).up(intent, address(number), via);
+        MemberBootstrap.Started started =
+                new MemberBootstrap(new Host(number), options).up(intent, address(number), via);
         runUntil(() -> started.ready().isDone());
         started.ready().join();
         return started.member();
@@ -136,7 +137,7 @@ final class CountedCluster {
         }
 
         @Override
-        public Loop loop(String name, Consumer<Throwable> onFailure) {
+        public EventLoop loop(String name, Consumer<Throwable> onFailure) {
             return new CountedLoop(time, tally, name.endsWith("-writer") ? DISK_NANOS : 0);
         }
 

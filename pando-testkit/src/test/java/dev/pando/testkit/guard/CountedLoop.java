@@ -1,6 +1,6 @@
 package dev.pando.testkit.guard;
 
-import dev.pando.runtime.Loop;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.testing.ManualScheduler;
 import java.util.ArrayDeque;
 
@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
  * A loop on virtual time, whose thread sleeps while there is nothing to do, as in production: it has to be woken, unless whoever
  * brings a task runs it, for one turn. What a task does takes no time, and what it lets out ends the test.
  */
-final class CountedLoop implements Loop {
+final class CountedLoop implements EventLoop {
     /** Until a thread runs that was woken. */
     private static final long WAKE_NANOS = 50_000;
 

@@ -3,8 +3,8 @@ package dev.pando.testkit.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Peer;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.local.LocalMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +27,8 @@ final class AddressChangeTest {
 
     private static void start(Machine machine, List<Machine> via) {
         assertThat(machine.start(
-                        Startup.Intent.JOIN, via.stream().map(Machine::address).toList()))
+                        MemberBootstrap.Intent.JOIN,
+                        via.stream().map(Machine::address).toList()))
                 .isNull();
     }
 
@@ -85,7 +86,7 @@ final class AddressChangeTest {
         Machine third = some.othersThan(leader).get(1);
         mover.kill();
         Machine late = some.machine();
-        some.up(late, Startup.Intent.JOIN, leader);
+        some.up(late, MemberBootstrap.Intent.JOIN, leader);
         some.cutOff(third, List.of(leader, late));
         CompletableFuture<?> unused = SimulatedCluster.append(leader, "what the third one does not get");
         some.runFor(100);
@@ -142,7 +143,8 @@ final class AddressChangeTest {
     @Test
     void whoIsInNoClusterYetIsNotTakenForAnotherOne() {
         Machine joiner = cluster.machine();
-        assertThat(joiner.start(Startup.Intent.JOIN, List.of("127.0.0.99:1"))).isNull();
+        assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of("127.0.0.99:1")))
+                .isNull();
         Machine mover = machines.get(1);
         move(List.of(mover));
         start(mover, List.of(joiner));

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Appended;
 import dev.pando.RemovedException;
-import dev.pando.client.ClientOnLoop;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.directory.Admission;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ final class AwayWhileTheOthersMoveTest {
         cluster.network().cutBoth(removed.host(), second.host());
         Machine late = cluster.machine(); // unknown to the one that is cut off
         cluster.await(SimulatedCluster.member(first).removeAsync(member.self().id()));
-        cluster.up(late, Startup.Intent.JOIN, first);
+        cluster.up(late, MemberBootstrap.Intent.JOIN, first);
         MemberId leader = SimulatedCluster.member(late).self().id();
         cluster.await(SimulatedCluster.member(first).transferLeadershipAsync(leader));
         cluster.runUntil(() -> member.term().number() > 20, 100_000, "the one that is cut off campaigns in vain");
@@ -70,7 +70,7 @@ final class AwayWhileTheOthersMoveTest {
         SimulatedCluster cluster = SimulatedCluster.of(2, 1);
         Machine first = cluster.machines().get(0);
         Machine away = cluster.machine();
-        away.start(Startup.Intent.JOIN, new Admission(List.of(first.address()), true, null));
+        away.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(first.address()), true, null));
         cluster.runUntil(away::isReady, 20_000, "the replica has joined");
         LocalMember replica = SimulatedCluster.member(away);
         cluster.machines().subList(0, 2).forEach(other -> cluster.network().cutBoth(away.host(), other.host()));
@@ -87,13 +87,13 @@ final class AwayWhileTheOthersMoveTest {
     void aClientGoesOnAlthoughAllMembersThatItBeganWithHaveLeft() {
         SimulatedCluster cluster = SimulatedCluster.of(1, 1);
         Machine first = cluster.machines().get(0);
-        List<ClientOnLoop> clients = new ArrayList<>();
+        List<ThreadlessClient> clients = new ArrayList<>();
         cluster.machine()
                 .startClient((loop, transport) ->
-                        clients.add(new ClientOnLoop(loop, transport, new Dice(1), List.of(first.address()))));
+                        clients.add(new ThreadlessClient(loop, transport, new Dice(1), List.of(first.address()))));
         cluster.await(append(clients.get(0), "to the first"));
         Machine second = cluster.machine();
-        cluster.up(second, Startup.Intent.JOIN, first);
+        cluster.up(second, MemberBootstrap.Intent.JOIN, first);
         cluster.await(SimulatedCluster.member(first).leaveAsync());
 
         CompletableFuture<Appended> append = append(clients.get(0), "to the second");
@@ -101,7 +101,7 @@ final class AwayWhileTheOthersMoveTest {
         assertThat(append.join().index()).isGreaterThan(1);
     }
 
-    private static CompletableFuture<Appended> append(ClientOnLoop client, String payload) {
+    private static CompletableFuture<Appended> append(ThreadlessClient client, String payload) {
         return client.append(payload.getBytes(UTF_8));
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Appended;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.directory.Admission;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +21,8 @@ final class ChangeAcrossLeadersTest {
         cluster.whenConfigurationIsAppended(others.get(0), () -> isAppended[0] = true);
         Machine joiner = cluster.machine();
         joiner.start(
-                Startup.Intent.JOIN, List.of(oldLeader.address(), others.get(0).address()));
+                MemberBootstrap.Intent.JOIN,
+                List.of(oldLeader.address(), others.get(0).address()));
         cluster.runUntil(() -> isAppended[0], 10_000, "the learner is in a follower's log");
         oldLeader.crash();
         cluster.runUntil(joiner::isReady, 60_000, "the joiner is a voter");
@@ -34,7 +35,7 @@ final class ChangeAcrossLeadersTest {
         Machine oldLeader = cluster.leader();
         Machine follower = cluster.othersThan(oldLeader).get(0);
         Machine joiner = cluster.machine();
-        joiner.start(Startup.Intent.JOIN, List.of(oldLeader.address()));
+        joiner.start(MemberBootstrap.Intent.JOIN, List.of(oldLeader.address()));
         cluster.runUntil(
                 () -> joiner.member() != null
                         && !SimulatedCluster.member(joiner).roster().learners().isEmpty(),
@@ -66,10 +67,12 @@ final class ChangeAcrossLeadersTest {
         boolean[] isAppended = {false};
         cluster.whenConfigurationIsAppended(other, () -> isAppended[0] = true);
         Machine joiner = cluster.machine();
-        joiner.start(Startup.Intent.JOIN, new Admission(List.of(oldLeader.address(), other.address()), false, lostId));
+        joiner.start(
+                MemberBootstrap.Intent.JOIN,
+                new Admission(List.of(oldLeader.address(), other.address()), false, lostId));
         cluster.runUntil(() -> isAppended[0], 10_000, "the change is in a follower's log");
         oldLeader.crash();
-        oldLeader.start(Startup.Intent.RESUME, List.of());
+        oldLeader.start(MemberBootstrap.Intent.RESUME, List.of());
         List<Machine> voters = List.of(oldLeader, other);
         cluster.runUntil(() -> voters.stream().anyMatch(SimulatedCluster::leads), 20_000, "one of them leads");
         voters.forEach(machine -> machine.stallDiskFor(3_000_000_000L));

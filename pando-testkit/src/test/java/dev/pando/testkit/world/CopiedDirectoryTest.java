@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.InvalidDataException;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
     private void copyAndResume() throws IOException {
         original.crash();
         copyFiles();
-        cluster.up(original, Startup.Intent.RESUME);
+        cluster.up(original, MemberBootstrap.Intent.RESUME);
     }
 
     private void copyFiles() throws IOException {
@@ -63,7 +63,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
     void whereTheOriginalAnswersTheCopyStopsBeforeItSaysAnything() throws IOException {
         copyAndResume();
         cluster.cutOff(copy, List.of(leader, third));
-        copy.start(Startup.Intent.RESUME, List.of());
+        copy.start(MemberBootstrap.Intent.RESUME, List.of());
         assertStops(copy, "Member " + id + " runs at " + original.address());
         assertGoesOn(original);
     }
@@ -72,7 +72,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
     void whereOnlyOthersReachTheOriginalTheyTellTheCopy() throws IOException {
         copyAndResume();
         cluster.cutOff(copy, List.of(original));
-        copy.start(Startup.Intent.RESUME, List.of());
+        copy.start(MemberBootstrap.Intent.RESUME, List.of());
         assertStops(copy, "Member " + id + " runs at the address where its cluster knows it");
         assertGoesOn(original);
     }
@@ -81,7 +81,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
     void theOriginalStopsWhereTheCopyHasTakenItsPlace() throws IOException {
         original.crash();
         copyFiles();
-        cluster.up(copy, Startup.Intent.RESUME);
+        cluster.up(copy, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(
                 () -> SimulatedCluster.member(leader)
                         .roster()
@@ -89,7 +89,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
                         .contains(SimulatedCluster.member(copy).self()),
                 20_000,
                 "the copy is known at its address");
-        original.start(Startup.Intent.RESUME, List.of());
+        original.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runUntil(() -> original.member() == null, 20_000, "the original stops");
         assertGoesOn(copy);
     }
@@ -98,7 +98,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
     void whoComesBackWhereItWasIsNoCopyOfWhoItWas() {
         for (int i = 0; i < 20; i++) {
             original.kill();
-            cluster.up(original, Startup.Intent.RESUME);
+            cluster.up(original, MemberBootstrap.Intent.RESUME);
             cluster.await(SimulatedCluster.append(original, "again " + i));
         }
         assertThat(ends).isEmpty();
@@ -109,7 +109,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
         for (int i = 0; i < 20; i++) {
             original.kill();
             original.move();
-            cluster.up(original, Startup.Intent.RESUME);
+            cluster.up(original, MemberBootstrap.Intent.RESUME);
             cluster.await(SimulatedCluster.append(original, "again " + i));
         }
         cluster.runUntil(

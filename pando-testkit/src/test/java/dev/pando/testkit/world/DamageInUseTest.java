@@ -15,8 +15,8 @@ import dev.pando.RaftOptions;
 import dev.pando.RemovedException;
 import dev.pando.Snapshot;
 import dev.pando.StorageFailedException;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.local.LocalMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -149,12 +149,12 @@ final class DamageInUseTest {
         append(cluster, "missed", COUNT);
         List<Machine> others = cluster.othersThan(away);
         others.forEach(Machine::kill); // so that nobody has it in memory
-        others.forEach(machine -> cluster.up(machine, Startup.Intent.RESUME));
+        others.forEach(machine -> cluster.up(machine, MemberBootstrap.Intent.RESUME));
         cluster.await(SimulatedCluster.append(others.get(0), "afterwards"));
         Machine leader = cluster.leader();
         lose(leader, "missed 7 ");
 
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         cluster.await(SimulatedCluster.append(away, "all is here"));
 
         isMended(cluster, leader);
@@ -172,7 +172,7 @@ final class DamageInUseTest {
         lose(leader, "line 20 ");
         cluster.runFor(60_000);
         assertThat(count(leader, MemberEvent.Kind.DAMAGED)).isEqualTo(1);
-        cluster.up(other, Startup.Intent.RESUME);
+        cluster.up(other, MemberBootstrap.Intent.RESUME);
         isMended(cluster, leader);
     }
 
@@ -195,7 +195,7 @@ final class DamageInUseTest {
             assertThat(listener).isNotNull();
             cluster.runFor(300_000);
             assertThat(closed).isNotDone();
-            cluster.up(away, Startup.Intent.RESUME);
+            cluster.up(away, MemberBootstrap.Intent.RESUME);
             cluster.runUntil(closed::isDone, 20_000, "it has stopped");
         }
         assertThat(closed).isCompletedExceptionally();
@@ -333,7 +333,7 @@ final class DamageInUseTest {
         isMended(cluster, machine);
 
         machine.kill(); // the next process finds it on the disk still, and does without it as well
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
         isMended(cluster, machine);
         cluster.await(SimulatedCluster.append(machine, "it goes on"));
     }
@@ -360,7 +360,7 @@ final class DamageInUseTest {
 
     private static void comesBackWithItsSum(SimulatedCluster cluster, Machine machine) {
         machine.kill();
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
         hasSum(cluster, machine, 200);
     }
 
@@ -394,7 +394,7 @@ final class DamageInUseTest {
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         machine.kill();
         flipInSnapshot(machine);
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
         isMended(cluster, machine);
         comesBackWithItsSum(cluster, machine);
     }
@@ -407,7 +407,7 @@ final class DamageInUseTest {
         machine.kill();
         add200(cluster);
         flipInSnapshot(machine);
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
         isMended(cluster, machine);
         hasSum(cluster, machine, 400);
     }
@@ -421,7 +421,7 @@ final class DamageInUseTest {
         add200(cluster);
         List<Machine> others = cluster.othersThan(away);
         others.forEach(DamageInUseTest::flipInSnapshot);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         hasSum(cluster, away, 400);
         assertThat(others).anyMatch(machine -> count(machine, MemberEvent.Kind.MENDED) == 1);
     }
@@ -446,7 +446,7 @@ final class DamageInUseTest {
         compact(cluster.leader(), 50);
         cluster.runFor(1_000);
         Machine joined = cluster.machine();
-        cluster.up(joined, Startup.Intent.JOIN, cluster.leader());
+        cluster.up(joined, MemberBootstrap.Intent.JOIN, cluster.leader());
         flipInSnapshot(joined);
         isMended(cluster, joined);
         assertThat(events(joined)).containsExactly("events");
@@ -501,7 +501,7 @@ final class DamageInUseTest {
         } else {
             machine.kill();
             flipInSnapshot(machine);
-            cluster.up(machine, Startup.Intent.RESUME);
+            cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         CompletableFuture<Void> closed = SimulatedCluster.member(machine).closed();
         cluster.runUntil(closed::isDone, 60_000, "it has stopped");
@@ -510,12 +510,14 @@ final class DamageInUseTest {
 
         List<String> others =
                 cluster.othersThan(machine).stream().map(Machine::address).toList();
-        assertThat(machine.start(Startup.Intent.RESUME, others)).isNotNull().matches(Startup::isMendable);
+        assertThat(machine.start(MemberBootstrap.Intent.RESUME, others))
+                .isNotNull()
+                .matches(MemberBootstrap::isMendable);
         List<Boolean> ends = new ArrayList<>();
         machine.mend(others, failure -> ends.add(failure == null));
         cluster.runUntil(() -> !ends.isEmpty(), 60_000, "the repair is over");
         assertThat(ends).containsExactly(true);
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
         append(cluster, "later", 1);
         assertThat(SimulatedCluster.member(machine).log().snapshot().orElseThrow())
                 .containsExactly("events".getBytes(UTF_8));
@@ -531,7 +533,7 @@ final class DamageInUseTest {
         cluster.await(SimulatedCluster.member(only).log().compactAsync(50, List.of("events".getBytes(UTF_8))));
         only.kill();
         flipInSnapshot(only);
-        cluster.up(only, Startup.Intent.RESUME);
+        cluster.up(only, MemberBootstrap.Intent.RESUME);
         cluster.runFor(100);
         flipInSnapshot(only);
         append(cluster, "later", 1);
@@ -550,7 +552,7 @@ final class DamageInUseTest {
         cluster.runUntil(() -> count(only, MemberEvent.Kind.DAMAGED) == 1, 30_000, "it is found");
         flipInSnapshot(only);
         Machine joined = cluster.machine();
-        cluster.up(joined, Startup.Intent.JOIN, only);
+        cluster.up(joined, MemberBootstrap.Intent.JOIN, only);
         assertThat(events(joined)).containsExactly("events");
     }
 
@@ -573,7 +575,7 @@ final class DamageInUseTest {
         compact(leader, 110);
         cluster.runFor(1_000);
         flipInSnapshot(leader);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(
                 () -> SimulatedCluster.member(away).status().lastIndex() >= 2 * COUNT, 60_000, "it has what it missed");
         assertThat(cluster.leader()).isEqualTo(third);
@@ -590,7 +592,7 @@ final class DamageInUseTest {
         cluster.runFor(1_000);
         machine.kill();
         flipInSnapshot(machine);
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
         LocalMember member = SimulatedCluster.member(machine);
         cluster.runFor(500);
 
@@ -663,7 +665,7 @@ final class DamageInUseTest {
         findSnapshotDamaged(machine);
         cluster.runFor(30_000);
 
-        away.forEach(other -> cluster.up(other, Startup.Intent.RESUME));
+        away.forEach(other -> cluster.up(other, MemberBootstrap.Intent.RESUME));
         cluster.runFor(30_000);
 
         cluster.await(SimulatedCluster.append(machine, "it goes on"));
@@ -698,7 +700,7 @@ final class DamageInUseTest {
         cluster.runFor(2_000);
         add200(cluster);
         cluster.whenSnapshotIsInstalled(machine, () -> machine.stallSnapshotsFor(2_000_000_000L));
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(() -> lastIndex(machine) > before, 10_000, "the snapshot has come");
         cluster.runFor(500);
 
@@ -711,7 +713,7 @@ final class DamageInUseTest {
     private static void restartWithoutAnEntry(SimulatedCluster cluster, Machine machine) {
         machine.kill();
         flip(machine, "line 20 ");
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(() -> count(machine, MemberEvent.Kind.DAMAGED) == 1, 5_000, "it waits for the entry");
     }
 

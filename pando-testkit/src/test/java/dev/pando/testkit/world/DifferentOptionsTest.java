@@ -2,7 +2,7 @@ package dev.pando.testkit.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ final class DifferentOptionsTest {
     void whoComesBackWithAnotherElectionTimeoutHearsWhatDiffers() {
         other.kill();
         other.tune(options -> options.electionTimeout(Duration.ofSeconds(2)));
-        cluster.up(other, Startup.Intent.RESUME);
+        cluster.up(other, MemberBootstrap.Intent.RESUME);
         Machine leader = cluster.leader();
         cluster.await(SimulatedCluster.append(leader, "without it"));
         cluster.runFor(10_000);
@@ -28,7 +28,7 @@ final class DifferentOptionsTest {
 
         other.kill();
         other.tune(options -> options);
-        cluster.up(other, Startup.Intent.RESUME);
+        cluster.up(other, MemberBootstrap.Intent.RESUME);
         cluster.await(SimulatedCluster.append(other, "with it"));
         assertThat(SimulatedCluster.member(other).status().obstacle()).isEmpty();
     }

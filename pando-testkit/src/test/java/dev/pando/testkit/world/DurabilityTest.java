@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Appended;
 import dev.pando.Entry;
 import dev.pando.Status;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -95,7 +95,7 @@ final class DurabilityTest {
     private static void restart(SimulatedCluster cluster) {
         for (Machine machine : cluster.machines()) {
             if (!machine.isUp()) {
-                cluster.up(machine, Startup.Intent.RESUME);
+                cluster.up(machine, MemberBootstrap.Intent.RESUME);
             }
         }
     }

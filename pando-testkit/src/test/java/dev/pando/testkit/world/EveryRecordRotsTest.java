@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Entry;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,15 +75,15 @@ final class EveryRecordRotsTest {
         void recovers() {
             List<@Nullable Throwable> ends = new ArrayList<>();
             for (Machine machine : damaged) {
-                assertThat(machine.start(Startup.Intent.RESUME, List.of()))
+                assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of()))
                         .as("%s", what)
                         .isNotNull()
-                        .matches(Startup::isMendable);
+                        .matches(MemberBootstrap::isMendable);
                 machine.mend(List.of(), ends::add);
             }
             cluster.runUntil(() -> ends.size() == damaged.size(), 60_000, what + " are mended");
             assertThat(ends).as("%s", what).containsOnlyNulls();
-            damaged.forEach(machine -> cluster.up(machine, Startup.Intent.RESUME));
+            damaged.forEach(machine -> cluster.up(machine, MemberBootstrap.Intent.RESUME));
             for (Machine machine : cluster.machines()) {
                 cluster.await(SimulatedCluster.append(machine, "afterwards"));
                 assertThat(cluster.readAll(machine).subList(0, log.size()))

@@ -11,7 +11,7 @@ import dev.pando.MemberEvent;
 import dev.pando.Raft;
 import dev.pando.StateMachine;
 import dev.pando.Status;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -218,7 +218,7 @@ final class FullDiskTest {
         assertThat(append).isNotDone();
         free(full);
         cluster.await(append);
-        cluster.up(leader, Startup.Intent.RESUME);
+        cluster.up(leader, MemberBootstrap.Intent.RESUME);
         allHaveTheSame(cluster);
     }
 
@@ -230,7 +230,7 @@ final class FullDiskTest {
         appendMany(cluster.leader()).forEach(cluster::await);
         cluster.runUntil(() -> isFull(full), 5_000, "it says so");
         full.crash();
-        cluster.up(full, Startup.Intent.RESUME);
+        cluster.up(full, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(() -> isFull(full), 5_000, "it says so again");
         free(full);
         allHaveTheSame(cluster);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.InvalidDataException;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ final class IdentityTest {
     void s9_whoHasLeftDoesNotComeBackWithTheSameData() {
         cluster.await(SimulatedCluster.member(last).leaveAsync());
         last.kill();
-        assertThat(last.start(Startup.Intent.JOIN, List.of(first.address())))
+        assertThat(last.start(MemberBootstrap.Intent.JOIN, List.of(first.address())))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("was removed from its cluster");
         assertThat(SimulatedCluster.member(first).roster().voters()).hasSize(2);
@@ -29,7 +29,7 @@ final class IdentityTest {
         MemberId before = SimulatedCluster.member(last).self().id();
         last.kill();
         last.disk().wipe();
-        last.start(Startup.Intent.JOIN, List.of(first.address()));
+        last.start(MemberBootstrap.Intent.JOIN, List.of(first.address()));
         assertThat(SimulatedCluster.member(last).self().id()).isNotEqualTo(before);
     }
 }

@@ -3,7 +3,7 @@ package dev.pando.testkit.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.testing.MemoryDisk;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class InstallTest {
     @Test
     void whoWasAwayGetsASnapshot() {
         Machine away = awayWhileTheOthersCompact();
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         catchesUp(away);
     }
 
@@ -87,7 +87,7 @@ final class InstallTest {
         away.forEach(Machine::crash);
         cluster.runFor(2_000);
         appendAndCompact(cluster.leader(), snapshot);
-        away.forEach(machine -> machine.start(Startup.Intent.RESUME, List.of()));
+        away.forEach(machine -> machine.start(MemberBootstrap.Intent.RESUME, List.of()));
         long atLeastMs = 2_000L * snapshot.length / bytesPerSecond;
         cluster.runFor(atLeastMs / 2);
         assertThat(away).allMatch(machine -> received(machine.disk()) > snapshot.length / 3);
@@ -106,7 +106,7 @@ final class InstallTest {
         new Random(1).nextBytes(snapshot);
         Machine away = awayWhileTheOthersCompact(snapshot);
         MemoryDisk disk = away.disk();
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(() -> receives(disk), 60_000, "it fetches");
         disk.setCapacity(disk.used() + 500_000);
         cluster.runFor(5_000);
@@ -132,7 +132,7 @@ final class InstallTest {
         Machine away = awayWhileTheOthersCompact();
         cluster.whenSnapshotIsInstalled(away, () -> away.stallLogFor(8_000_000_000L));
         long before = applied(cluster.leader());
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(
                 () -> SimulatedCluster.member(away).status().commitIndex() >= before, 10_000, "it is installed");
         // The leader keeps what a follower that answers needs until the next time: so twice, and once more.
@@ -147,7 +147,7 @@ final class InstallTest {
         for (Machine machine : cluster.machines()) {
             machine.tune(options -> options.joinTimeout(Duration.ofMillis(500)));
             machine.crash();
-            cluster.up(machine, Startup.Intent.RESUME);
+            cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         cluster.runUntil(
                 () -> SimulatedCluster.member(cluster.machines().get(0))
@@ -158,7 +158,7 @@ final class InstallTest {
                 "a leader");
         appendAndCompact(cluster.leader());
         Machine joiner = cluster.machine();
-        joiner.start(Startup.Intent.JOIN, List.of(cluster.leader().address()));
+        joiner.start(MemberBootstrap.Intent.JOIN, List.of(cluster.leader().address()));
         cluster.runUntil(
                 () -> !SimulatedCluster.member(cluster.leader())
                         .roster()
@@ -191,7 +191,8 @@ final class InstallTest {
         mover.move();
         Machine away = cluster.machine(); // where it is told to ask, and nobody can be reached
         cluster.network().cutBoth(mover.host(), away.host());
-        assertThat(mover.start(Startup.Intent.RESUME, List.of(away.address()))).isNull();
+        assertThat(mover.start(MemberBootstrap.Intent.RESUME, List.of(away.address())))
+                .isNull();
         CompletableFuture<?> append = SimulatedCluster.append(mover, "once more");
         cluster.await(append);
         cluster.runFor(5_000);

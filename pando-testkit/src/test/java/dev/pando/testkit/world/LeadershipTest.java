@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Appended;
 import dev.pando.Raft;
 import dev.pando.Status;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.testing.MemoryOptions;
 import dev.pando.transport.testing.PacketFaults;
 import java.util.List;
@@ -143,7 +143,7 @@ final class LeadershipTest {
         Machine machine = cluster.leader();
         long term = term(machine);
         machine.crash();
-        machine.start(Startup.Intent.RESUME, List.of());
+        machine.start(MemberBootstrap.Intent.RESUME, List.of());
         machine.stallDiskFor(20_000_000_000L);
         cluster.runFor(20_000);
         cluster.await(SimulatedCluster.append(machine, "at last"));

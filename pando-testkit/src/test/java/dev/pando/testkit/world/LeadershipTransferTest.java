@@ -8,10 +8,10 @@ import dev.pando.Entry;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.client.ClientOnLoop;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.local.LocalMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -203,7 +203,7 @@ final class LeadershipTransferTest {
     void aLearnerIsRefusedAndSoIsWhoDoesNotBelong() {
         Machine learner = cluster.machine();
         cluster.whenConfigurationIsAppended(leader, () -> cluster.cutOff(learner, cluster.othersThan(learner)));
-        learner.start(Startup.Intent.JOIN, List.of(leader.address()));
+        learner.start(MemberBootstrap.Intent.JOIN, List.of(leader.address()));
         LocalMember member = SimulatedCluster.member(others.get(0));
         cluster.runUntil(() -> member.roster().learners().size() == 1, 10_000, "there is a learner");
         for (MemberId target : List.of(id(learner), new MemberId(1, 2))) {
@@ -280,7 +280,7 @@ final class LeadershipTransferTest {
             }
             List<String> via = cluster.machines().stream().map(Machine::address).toList();
             cluster.machine().startClient((loop, transport) -> {
-                ClientOnLoop client = new ClientOnLoop(loop, transport, new Dice(1), via);
+                ThreadlessClient client = new ThreadlessClient(loop, transport, new Dice(1), via);
                 keepOpen(payload -> client.append(payload.getBytes(UTF_8)));
             });
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Consistency;
 import dev.pando.Raft;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.testing.MemoryOptions;
 import dev.pando.transport.testing.PacketFaults;
 import java.time.Duration;
@@ -149,7 +149,7 @@ final class LeaseTest {
         cluster.await(read(leader, Consistency.LEASE));
         cluster.cutOff(leader, List.of(restarted));
         restarted.kill();
-        restarted.start(Startup.Intent.RESUME, List.of());
+        restarted.start(MemberBootstrap.Intent.RESUME, List.of());
         for (int i = 0; i < 85; i++) {
             CompletableFuture<Long> byLease = read(leader, Consistency.LEASE);
             cluster.runFor(10);

@@ -8,7 +8,7 @@ import dev.pando.Entry;
 import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,7 +54,7 @@ final class LogRepairTest {
     /** Refused at first, then repaired, then started. */
     private void comesBack(Machine machine) {
         assertThat(repaired(machine)).isNull();
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
         append(machine, "afterwards", 1);
     }
 
@@ -62,8 +62,8 @@ final class LogRepairTest {
     private @Nullable Throwable repaired(Machine machine) {
         List<String> others =
                 cluster.othersThan(machine).stream().map(Machine::address).toList();
-        RaftException refusal = machine.start(Startup.Intent.RESUME, others);
-        assertThat(refusal).isNotNull().matches(Startup::isMendable);
+        RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, others);
+        assertThat(refusal).isNotNull().matches(MemberBootstrap::isMendable);
         List<@Nullable Throwable> ends = new ArrayList<>();
         machine.mend(others, ends::add);
         cluster.runUntil(() -> !ends.isEmpty(), 60_000, "the repair is over");
@@ -100,7 +100,8 @@ final class LogRepairTest {
         othersDropWhatIsDamaged(); // but for what may have to be sent to it
         othersDropWhatIsDamaged();
         assertThat(repaired(away)).isInstanceOf(RemovedException.class);
-        assertThat(away.start(Startup.Intent.RESUME, List.of())).hasMessageContaining("was removed from its cluster");
+        assertThat(away.start(MemberBootstrap.Intent.RESUME, List.of()))
+                .hasMessageContaining("was removed from its cluster");
     }
 
     /** A leader that was cut off has appended what was never committed, over several segments; it is damaged near its end. */

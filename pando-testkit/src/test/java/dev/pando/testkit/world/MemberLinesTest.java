@@ -2,7 +2,7 @@ package dev.pando.testkit.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,7 +69,7 @@ final class MemberLinesTest {
         machine.disk().flip(vote, 20, 1);
         lines.take();
 
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
 
         assertThat(lines.take().get(0))
                 .contains("1 of 4 copies of term and vote")

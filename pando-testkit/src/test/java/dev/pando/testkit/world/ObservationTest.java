@@ -7,7 +7,7 @@ import dev.pando.MemberEvent.Kind;
 import dev.pando.Status;
 import dev.pando.Vitals;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +71,7 @@ final class ObservationTest {
         assertThat(last.about()).isEqualTo(Optional.of(id));
         assertThat(status(leader).canCommit()).isTrue();
 
-        cluster.up(silent, Startup.Intent.RESUME);
+        cluster.up(silent, MemberBootstrap.Intent.RESUME);
         cluster.runFor(5_000);
         assertThat(last(leader).kind()).isEqualTo(Kind.HEARD);
         assertThat(status(leader).members()).allMatch(member -> member.state().equals("ok"));
@@ -116,7 +116,7 @@ final class ObservationTest {
                 status(others.get(0)).events().stream().map(MemberEvent::number).toList();
         assertThat(heard).isEqualTo(all).hasSizeGreaterThan(3);
         subscription.close();
-        cluster.up(leader, Startup.Intent.RESUME);
+        cluster.up(leader, MemberBootstrap.Intent.RESUME);
         cluster.runFor(10_000);
         assertThat(heard).isEqualTo(all);
         assertThat(status(others.get(0)).events()).hasSizeGreaterThan(all.size());

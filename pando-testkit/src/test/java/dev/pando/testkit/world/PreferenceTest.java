@@ -2,7 +2,7 @@ package dev.pando.testkit.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ final class PreferenceTest {
     private void prefer(Machine machine, int priority) {
         machine.crash();
         machine.tune(options -> options.priority(priority));
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
     }
 
     private void leads(Machine machine) {
@@ -42,7 +42,7 @@ final class PreferenceTest {
 
         preferred.crash();
         cluster.await(SimulatedCluster.append(first, "without it"));
-        cluster.up(preferred, Startup.Intent.RESUME);
+        cluster.up(preferred, MemberBootstrap.Intent.RESUME);
         leads(preferred);
         cluster.await(SimulatedCluster.append(first, "with it"));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Consistency;
 import dev.pando.Raft;
-import dev.pando.client.ClientOnLoop;
+import dev.pando.client.ThreadlessClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,10 +45,10 @@ final class ReadConsistencyTest {
     }
 
     private Function<Consistency, CompletableFuture<Long>> clientOf(Machine member) {
-        List<ClientOnLoop> clients = new ArrayList<>();
+        List<ThreadlessClient> clients = new ArrayList<>();
         cluster.machine()
                 .startClient((loop, transport) ->
-                        clients.add(new ClientOnLoop(loop, transport, new Dice(1), List.of(member.address()))));
+                        clients.add(new ThreadlessClient(loop, transport, new Dice(1), List.of(member.address()))));
         return level -> clients.get(0).read(SumMachine.TYPE, 0L, level);
     }
 

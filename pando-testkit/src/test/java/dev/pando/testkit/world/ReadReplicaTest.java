@@ -6,7 +6,7 @@ import dev.pando.Peer;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.Change;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import org.junit.jupiter.api.Test;
 
 /** A voter becomes a read replica, and a voter again. */
@@ -47,7 +47,7 @@ final class ReadReplicaTest {
     @Test
     void itStaysSoWhenItIsResumedAndUntilItIsPromoted() {
         replica.crash();
-        cluster.up(replica, Startup.Intent.RESUME);
+        cluster.up(replica, MemberBootstrap.Intent.RESUME);
         cluster.runFor(30_000);
         assertThat(roster(replica).replicas()).containsExactly(self);
         cluster.reconfigure(leader, new Change.Promote(self.id()));

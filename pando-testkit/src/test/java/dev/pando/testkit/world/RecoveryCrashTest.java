@@ -8,8 +8,8 @@ import dev.pando.Member;
 import dev.pando.RaftException;
 import dev.pando.Recovery;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.runtime.LocalRecovery;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.LocalRecovery;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,13 +55,13 @@ final class RecoveryCrashTest {
         }
         assertThat(crashes).isGreaterThan(20);
 
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
         cluster.await(SimulatedCluster.append(machine, "after that"));
         assertThat(lines(cluster, machine)).containsExactly("kept", "after that");
         assertThat(SimulatedCluster.member(machine).status().cluster()).isNotEqualTo(before);
 
         List<Machine> others = cluster.othersThan(machine);
-        others.forEach(other -> cluster.up(other, Startup.Intent.RESUME));
+        others.forEach(other -> cluster.up(other, MemberBootstrap.Intent.RESUME));
         cluster.await(SimulatedCluster.append(others.get(0), "they go on without it"));
         cluster.runFor(10_000);
         assertThat(lines(cluster, others.get(1))).containsExactly("kept", "they go on without it");
@@ -93,7 +93,7 @@ final class RecoveryCrashTest {
             return "done";
         }
         machine.disk().crash(step);
-        RaftException refusal = machine.start(Startup.Intent.RESUME, List.of());
+        RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, List.of());
         assertThat(refusal).as("a start after a crash at step %d", step).isNull();
         cluster.runFor(2_000);
         Member member = SimulatedCluster.member(machine);

@@ -12,7 +12,7 @@ import dev.pando.RemovedException;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.runtime.LocalMember;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.Optional;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,8 @@ final class ReplacedChangeTest {
         Machine joiner = cluster.machine();
         cluster.whenConfigurationIsAppended(oldLeader, this::cutOff);
         joiner.start(
-                Startup.Intent.JOIN, List.of(oldLeader.address(), others.get(0).address()));
+                MemberBootstrap.Intent.JOIN,
+                List.of(oldLeader.address(), others.get(0).address()));
         LocalMember member = SimulatedCluster.member(joiner);
         cluster.runUntil(() -> !member.roster().learners().isEmpty(), 10_000, "the joiner has the entry that names it");
         oldLeader.pauseFor(PAUSE_MS * 1_000_000L);

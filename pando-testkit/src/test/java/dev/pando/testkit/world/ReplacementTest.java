@@ -7,7 +7,7 @@ import dev.pando.Roster;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.directory.Admission;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ final class ReplacementTest {
     @Test
     void aMemberThatAnswersIsNotReplacedUntilItIsSilent() {
         Machine machine = cluster.machine();
-        machine.start(Startup.Intent.JOIN, inItsPlace());
+        machine.start(MemberBootstrap.Intent.JOIN, inItsPlace());
         cluster.runFor(20_000);
         assertThat(roster().voters()).extracting(Peer::id).hasSize(3).contains(id);
         assertThat(roster().learners()).isEmpty();
@@ -50,11 +50,11 @@ final class ReplacementTest {
         lost.crash();
         lost.disk().wipe();
         for (int i = 0; i < 20; i++) {
-            lost.start(i == 0 ? Startup.Intent.JOIN : Startup.Intent.RESUME, inItsPlace());
+            lost.start(i == 0 ? MemberBootstrap.Intent.JOIN : MemberBootstrap.Intent.RESUME, inItsPlace());
             cluster.runFor(100);
             lost.crash();
         }
-        cluster.up(lost, Startup.Intent.RESUME);
+        cluster.up(lost, MemberBootstrap.Intent.RESUME);
         MemberId replacement = SimulatedCluster.member(lost).self().id();
         cluster.runUntil(
                 () -> roster().voters().contains(new Peer(replacement, lost.address())), 20_000, "it is a voter");
@@ -71,7 +71,7 @@ final class ReplacementTest {
             cluster.cutOff(leader, others); // nobody but the replica hears of it
         });
         replica.start(
-                Startup.Intent.JOIN,
+                MemberBootstrap.Intent.JOIN,
                 new Admission(List.of(leader.address(), others.get(0).address()), true, null));
         cluster.runUntil(() -> isAppended[0], 10_000, "the leader lets it in");
         cluster.runUntil(
@@ -83,7 +83,7 @@ final class ReplacementTest {
         cluster.runUntil(
                 () -> SimulatedCluster.member(others.get(0)).term().leader().isPresent(), 20_000, "and is known");
         replica.crash();
-        replica.start(Startup.Intent.RESUME, List.of());
+        replica.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runUntil(
                 () -> !SimulatedCluster.member(others.get(0))
                         .roster()
@@ -96,11 +96,11 @@ final class ReplacementTest {
     @Test
     void aReplicaThatDoesNotCatchUpKeepsNobodyWaiting() {
         Machine slow = cluster.machine();
-        slow.start(Startup.Intent.JOIN, new Admission(List.of(leader.address()), true, null));
+        slow.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), true, null));
         cluster.runUntil(slow::isReady, 20_000, "the replica has joined");
         slow.stallDiskFor(60_000_000_000L);
         Machine other = cluster.machine();
-        other.start(Startup.Intent.JOIN, new Admission(List.of(leader.address()), true, null));
+        other.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), true, null));
         cluster.runUntil(other::isReady, 20_000, "another one has joined");
 
         Change promotion =

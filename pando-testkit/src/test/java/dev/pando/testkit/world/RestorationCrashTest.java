@@ -10,8 +10,8 @@ import dev.pando.backup.BackupReader;
 import dev.pando.backup.BackupWriter;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.Restoration;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.BackupRestorer;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.directory.DataDirectory;
 import java.io.ByteArrayInputStream;
@@ -54,7 +54,7 @@ final class RestorationCrashTest {
     private boolean restore(BackupReader.Source backup) {
         Path path = Path.of("/" + machine.host());
         try (DataDirectory directory = DataDirectory.open(machine.disk(), path, LogOptions.defaults())) {
-            new Restoration(directory, backup, 1).run(new MemberId(7, 8), new ClusterId(9, 10), machine.address());
+            new BackupRestorer(directory, backup, 1).run(new MemberId(7, 8), new ClusterId(9, 10), machine.address());
         } catch (IOException | RaftException e) {
             assertThat(machine.disk().isDead()).as(e.getMessage()).isTrue();
         }
@@ -71,7 +71,7 @@ final class RestorationCrashTest {
             boolean isDone = restore(backup);
             machine.disk().crash(crashes);
             crashes++;
-            RaftException refusal = machine.start(Startup.Intent.RESUME, List.of());
+            RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, List.of());
             if (isDone) {
                 assertThat(refusal).isNull();
                 break;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.directory.Admission;
 import java.io.IOException;
 import java.util.List;
@@ -26,12 +26,12 @@ final class RestoredDirectoryTest implements Machine.Owner {
 
     /** Three members, of which one is put back by some entries. */
     private MemberId restore() throws IOException {
-        cluster.up(restored, Startup.Intent.JOIN, leader);
+        cluster.up(restored, MemberBootstrap.Intent.JOIN, leader);
         MemberId id = SimulatedCluster.member(restored).self().id();
         cluster.await(SimulatedCluster.append(restored, "kept"));
         restored.crash();
         SavedDirectory saved = SavedDirectory.of(restored);
-        cluster.up(restored, Startup.Intent.RESUME);
+        cluster.up(restored, MemberBootstrap.Intent.RESUME);
         for (int i = 0; i < 10; i++) {
             cluster.await(SimulatedCluster.append(restored, "lost " + i));
         }
@@ -44,7 +44,7 @@ final class RestoredDirectoryTest implements Machine.Owner {
     @Test
     void itIsToldStopsAndDoesNotComeBack() throws IOException {
         MemberId id = restore();
-        assertThat(restored.start(Startup.Intent.RESUME, List.of())).isNull();
+        assertThat(restored.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
         cluster.runUntil(() -> restored.member() == null, 20_000, "it stops");
         assertThat(end)
                 .isInstanceOf(InvalidDataException.class)
@@ -52,13 +52,13 @@ final class RestoredDirectoryTest implements Machine.Owner {
                 .hasMessageContaining("its data was restored from an earlier copy");
 
         restored.kill();
-        RaftException refusal = restored.start(Startup.Intent.RESUME, List.of());
+        RaftException refusal = restored.start(MemberBootstrap.Intent.RESUME, List.of());
         assertThat(refusal)
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("lacks entries that it had acknowledged");
 
         restored.disk().wipe();
-        restored.start(Startup.Intent.JOIN, new Admission(List.of(leader.address()), false, id));
+        restored.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), false, id));
         cluster.runUntil(restored::isReady, 20_000, "a new member takes its place");
         assertThat(SimulatedCluster.member(leader).roster().voters())
                 .hasSize(3)
@@ -69,7 +69,7 @@ final class RestoredDirectoryTest implements Machine.Owner {
     void itsAcknowledgementsCountNoMore() throws IOException {
         restore();
         Machine other = cluster.othersThan(leader, restored).get(0);
-        restored.start(Startup.Intent.RESUME, List.of());
+        restored.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runUntil(() -> restored.member() == null, 20_000, "it stops");
         other.crash();
         var waits = SimulatedCluster.append(leader, "needs two");
@@ -79,11 +79,11 @@ final class RestoredDirectoryTest implements Machine.Owner {
 
     @Test
     void whoKeptEverythingIsNotToldSo() {
-        cluster.up(restored, Startup.Intent.JOIN, leader);
+        cluster.up(restored, MemberBootstrap.Intent.JOIN, leader);
         for (int i = 0; i < 20; i++) {
             cluster.await(SimulatedCluster.append(restored, "kept " + i));
             restored.crash();
-            cluster.up(restored, Startup.Intent.RESUME);
+            cluster.up(restored, MemberBootstrap.Intent.RESUME);
         }
         cluster.runFor(10_000);
         assertThat(restored.member()).isNotNull();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.HardState;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.directory.DataDirectory;
 import java.io.IOException;
@@ -54,7 +54,9 @@ final class RestoredVoteTest {
 
     private void repairVictim() {
         List<String> others = List.of(leader.address(), successor.address());
-        assertThat(victim.start(Startup.Intent.RESUME, others)).isNotNull().matches(Startup::isMendable);
+        assertThat(victim.start(MemberBootstrap.Intent.RESUME, others))
+                .isNotNull()
+                .matches(MemberBootstrap::isMendable);
         List<@Nullable Throwable> failures = new ArrayList<>();
         victim.mend(others, failures::add);
         cluster.runUntil(() -> !failures.isEmpty(), 60_000, "the repair has ended");

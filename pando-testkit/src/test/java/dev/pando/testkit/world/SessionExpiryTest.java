@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Entry;
-import dev.pando.client.ClientOnLoop;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,12 +88,12 @@ final class SessionExpiryTest {
 
     @Test
     void anIdleClientKeepsItsSessionUnderAnyLeader() {
-        List<ClientOnLoop> clients = new ArrayList<>();
+        List<ThreadlessClient> clients = new ArrayList<>();
         List<String> via = cluster.machines().stream().map(Machine::address).toList();
         cluster.machine()
                 .startClient((loop, transport) ->
-                        clients.add(new ClientOnLoop(loop, transport, new Dice(1), via, 3 * TTL_MS)));
-        ClientOnLoop client = clients.get(0);
+                        clients.add(new ThreadlessClient(loop, transport, new Dice(1), via, 3 * TTL_MS)));
+        ThreadlessClient client = clients.get(0);
         cluster.await(client.append("first".getBytes(UTF_8)));
         othersAppendFor(10 * TTL_MS);
         Machine former = cluster.leader();

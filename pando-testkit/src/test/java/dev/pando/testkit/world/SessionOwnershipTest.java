@@ -7,7 +7,7 @@ import dev.pando.Appended;
 import dev.pando.Entry;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -99,7 +99,7 @@ final class SessionOwnershipTest {
         appends(owner, "first");
         Entry former = latestOpening();
         owner.kill();
-        cluster.up(owner, Startup.Intent.RESUME);
+        cluster.up(owner, MemberBootstrap.Intent.RESUME);
         assertThat(ask(leader, forged(former, 2))).isInstanceOf(Packet.AppendRefused.class);
         assertThat(ask(owner, forged(former, 2))).isInstanceOf(Packet.AppendRefused.class);
         appends(owner, "second");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Peer;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.directory.Admission;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ final class SilentMembersTest {
         for (Machine machine : cluster.machines()) {
             machine.tune(options -> options.removeSilentAfter(silence));
             machine.crash();
-            cluster.up(machine, Startup.Intent.RESUME);
+            cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         cluster.runUntil(
                 () -> SimulatedCluster.member(anybody()).term().leader().isPresent(), 20_000, "somebody leads");
@@ -48,7 +48,7 @@ final class SilentMembersTest {
         cluster.runUntil(() -> voters().size() == 4, 20_000, "it is removed");
         assertThat(voters()).doesNotContain(id);
 
-        away.start(Startup.Intent.RESUME, List.of());
+        away.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runUntil(() -> away.member() == null, 20_000, "it hears of it");
     }
 
@@ -72,7 +72,7 @@ final class SilentMembersTest {
         Machine joiner = cluster.machine();
         Machine leader = cluster.leader();
         cluster.whenConfigurationIsAppended(leader, joiner::crash);
-        joiner.start(Startup.Intent.JOIN, new Admission(List.of(leader.address()), false, null));
+        joiner.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), false, null));
         cluster.runUntil(
                 () -> !SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "it is a learner");
         cluster.runUntil(
@@ -85,14 +85,14 @@ final class SilentMembersTest {
         for (Machine machine : cluster.machines()) {
             machine.tune(options -> options.joinTimeout(Duration.ofSeconds(3)));
             machine.crash();
-            cluster.up(machine, Startup.Intent.RESUME);
+            cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         cluster.runUntil(
                 () -> SimulatedCluster.member(anybody()).term().leader().isPresent(), 20_000, "somebody leads");
         Machine joiner = cluster.machine();
         Machine leader = cluster.leader();
         cluster.whenConfigurationIsAppended(leader, joiner::crash);
-        joiner.start(Startup.Intent.JOIN, new Admission(List.of(leader.address()), false, null));
+        joiner.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), false, null));
         cluster.runUntil(
                 () -> !SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "it is a learner");
         cluster.runFor(25_000);
@@ -101,7 +101,7 @@ final class SilentMembersTest {
                 () -> SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "it is removed");
         assertThat(voters()).hasSize(5);
 
-        joiner.start(Startup.Intent.RESUME, List.of());
+        joiner.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runUntil(() -> joiner.member() == null, 20_000, "it hears of it");
     }
 

@@ -19,9 +19,9 @@ import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.Startup;
-import dev.pando.runtime.Witness;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.env.CoreObserver;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.LogStore;
 import dev.pando.transport.testing.MemoryNetwork;
 import dev.pando.transport.testing.MemoryOptions;
@@ -79,8 +79,8 @@ final class SimulatedCluster implements Machine.Owner {
     }
 
     @Override
-    public Witness witness(Machine machine) {
-        return new Witness() {
+    public CoreObserver witness(Machine machine) {
+        return new CoreObserver() {
             private long applied;
 
             @Override
@@ -278,14 +278,14 @@ final class SimulatedCluster implements Machine.Owner {
 
     void grow(int members) {
         Machine first = world.machine(this);
-        up(first, Startup.Intent.START);
+        up(first, MemberBootstrap.Intent.START);
         for (int i = 1; i < members; i++) {
-            up(world.machine(this), Startup.Intent.JOIN, first);
+            up(world.machine(this), MemberBootstrap.Intent.JOIN, first);
         }
     }
 
     /** Returns when the member is what it was started for. */
-    void up(Machine machine, Startup.Intent intent, Machine... via) {
+    void up(Machine machine, MemberBootstrap.Intent intent, Machine... via) {
         Exception failure = machine.start(
                 intent, List.of(via).stream().map(Machine::address).toList());
         if (failure != null) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
 import dev.pando.Snapshot;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +72,7 @@ final class SnapshotSourceTest {
     void aFollowerGivesItSoThatTheLeaderIsSpared() {
         compact(leader);
         compact(follower);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         catchesUp();
         assertThat(cluster.sources(away)).containsExactly(follower);
     }
@@ -82,7 +82,7 @@ final class SnapshotSourceTest {
         compact(leader);
         compact(follower);
         Machine joiner = cluster.machine();
-        joiner.start(Startup.Intent.JOIN, List.of(leader.address()));
+        joiner.start(MemberBootstrap.Intent.JOIN, List.of(leader.address()));
         cluster.runUntil(() -> SimulatedCluster.member(leader).roster().voters().size() == 4, 20_000, "it is a voter");
         assertThat(cluster.sources(joiner)).containsExactly(follower);
     }
@@ -90,7 +90,7 @@ final class SnapshotSourceTest {
     @Test
     void theLeaderGivesItWhereTheFollowerHasNone() {
         compact(leader);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         catchesUp();
         assertThat(cluster.sources(away)).containsExactly(leader);
     }
@@ -99,7 +99,7 @@ final class SnapshotSourceTest {
     void theLeaderGivesItWhereTheFollowersDoesNotReachFarEnough() {
         cluster.await(SimulatedCluster.member(follower).log().compactAsync(10, List.of(SNAPSHOT)));
         compact(leader);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         catchesUp();
         assertThat(cluster.sources(away)).containsExactly(leader);
     }
@@ -109,7 +109,7 @@ final class SnapshotSourceTest {
         compact(leader);
         compact(follower);
         cluster.network().cutBoth(away.host(), follower.host());
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         catchesUp();
         assertThat(cluster.sources(away)).containsExactly(leader);
     }
@@ -118,7 +118,7 @@ final class SnapshotSourceTest {
     void theLeaderGivesItWhereTheFollowerIsCutOffHalfWay() {
         compact(leader);
         compact(follower);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         hasHalf();
         cluster.network().cutBoth(away.host(), follower.host());
         catchesUp();
@@ -130,7 +130,7 @@ final class SnapshotSourceTest {
     void theFollowerGoesOnWhereItCanBeReachedAgainSoon() {
         compact(leader);
         compact(follower);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         hasHalf();
         cluster.network().breakConnections(away.host(), follower.host());
         goesOn();
@@ -142,7 +142,7 @@ final class SnapshotSourceTest {
     void theFollowerGoesOnWithTheSameSnapshotAlthoughItHasAnotherByNow() {
         compact(leader);
         compact(follower);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         hasHalf();
         cluster.await(SimulatedCluster.append(leader, "one more"));
         cluster.runUntil(() -> applied(follower) == applied(leader), 10_000, "the follower has it");
@@ -159,7 +159,7 @@ final class SnapshotSourceTest {
     void whoBeginsAtTheStartOnceMoreGetsTheCurrentOne() throws Exception {
         compact(leader);
         compact(follower);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         hasHalf();
         away.crash();
         for (Path path : away.disk().files().keySet()) {
@@ -171,7 +171,7 @@ final class SnapshotSourceTest {
         cluster.runUntil(() -> applied(follower) == applied(leader), 10_000, "the follower has it");
         compact(follower);
         long current = applied(follower);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         catchesUp();
         assertThat(cluster.sources(away)).containsExactly(follower);
         try (Snapshot snapshot = SimulatedCluster.member(away).log().snapshot().orElseThrow()) {
@@ -184,7 +184,7 @@ final class SnapshotSourceTest {
     void theFollowerGoesOnAfterTheOneThatFetchesWasCutOff() {
         compact(leader);
         compact(follower);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         hasHalf();
         cluster.cutOff(away, List.of(leader, follower));
         cluster.runFor(15_000);
@@ -196,7 +196,7 @@ final class SnapshotSourceTest {
     @Test
     void theLeaderGoesOnAfterThatAlthoughTheFollowerHasOneByNow() {
         compact(leader);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         hasHalf();
         compact(follower);
         cluster.cutOff(away, List.of(leader, follower));
@@ -210,7 +210,7 @@ final class SnapshotSourceTest {
     void theFollowerGoesOnAfterTheOneThatFetchesHadToWaitForItsDisk() {
         compact(leader);
         compact(follower);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         hasHalf();
         away.stallSnapshotsFor(15_000_000_000L);
         cluster.runFor(16_000);
@@ -236,10 +236,10 @@ final class SnapshotSourceTest {
     void afterACrashItIsFetchedFromTheSameMember() {
         compact(leader);
         compact(follower);
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         hasHalf();
         away.crash();
-        cluster.up(away, Startup.Intent.RESUME);
+        cluster.up(away, MemberBootstrap.Intent.RESUME);
         catchesUp();
         assertThat(cluster.sources(away)).containsExactly(follower);
     }

@@ -16,10 +16,10 @@ import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.LocalMember;
-import dev.pando.runtime.LocalRecovery;
-import dev.pando.runtime.Restoration;
-import dev.pando.runtime.Startup;
+import dev.pando.runtime.bootstrap.BackupRestorer;
+import dev.pando.runtime.bootstrap.LocalRecovery;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.directory.DataDirectory;
 import java.io.ByteArrayInputStream;
@@ -48,7 +48,7 @@ final class UpgradeTest {
     private void restart(Machine machine, int version) {
         machine.kill();
         machine.setHighestLevel(version);
-        cluster.up(machine, Startup.Intent.RESUME);
+        cluster.up(machine, MemberBootstrap.Intent.RESUME);
     }
 
     private int level(Machine machine) {
@@ -69,7 +69,7 @@ final class UpgradeTest {
     }
 
     private RaftException refusal(Machine machine) {
-        RaftException refusal = machine.start(Startup.Intent.RESUME, List.of());
+        RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, List.of());
         return Objects.requireNonNull(refusal, machine + " has started.");
     }
 
@@ -115,14 +115,14 @@ final class UpgradeTest {
         cluster.await(newer.transferLeadershipAsync(newer.self().id()));
         Machine fourth = cluster.machine();
         fourth.setHighestLevel(NEWER);
-        cluster.up(fourth, Startup.Intent.JOIN, first);
+        cluster.up(fourth, MemberBootstrap.Intent.JOIN, first);
         assertThat(formats(fourth)).containsOnly(1);
 
         restart(third, NEWER);
         awaitLevel(2, List.copyOf(cluster.machines()));
         Machine fifth = cluster.machine();
         fifth.setHighestLevel(NEWER);
-        cluster.up(fifth, Startup.Intent.JOIN, first);
+        cluster.up(fifth, MemberBootstrap.Intent.JOIN, first);
         List<Integer> formats = formats(fifth);
         int raised = formats.indexOf(3);
         assertThat(formats.subList(0, raised)).containsOnly(1);
@@ -167,7 +167,7 @@ final class UpgradeTest {
                 (path, bytes) -> assertThat(after.get(path)).as(path.toString()).isEqualTo(bytes));
 
         third.setHighestLevel(NEWER);
-        cluster.up(third, Startup.Intent.RESUME);
+        cluster.up(third, MemberBootstrap.Intent.RESUME);
         cluster.await(SimulatedCluster.append(third, "goes on"));
         assertThat(lines(third)).containsExactly("kept", "goes on");
     }
@@ -183,12 +183,12 @@ final class UpgradeTest {
         Machine leader = cluster.leader();
         Machine other = leader.equals(first) ? second : first;
         cluster.whenConfigurationIsAppended(leader, third::kill);
-        assertThat(third.start(Startup.Intent.RESUME, List.of())).isNull();
+        assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
         awaitLevel(2, List.of(leader, other));
         assertThat(third.isUp()).isFalse();
 
         third.setHighestLevel(OLDER);
-        assertThat(third.start(Startup.Intent.RESUME, List.of())).isNull();
+        assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
         cluster.await(SimulatedCluster.append(leader, "without it"));
         cluster.runFor(20_000);
         assertThat(level(third)).isEqualTo(1);
@@ -245,8 +245,8 @@ final class UpgradeTest {
         cluster.cutOff(newer, List.of(older));
         cluster.network()
                 .delays(newer.host(), raiser.host(), 50_000_000, 50_000_000); // so that it is not committed at once
-        others.forEach(machine ->
-                assertThat(machine.start(Startup.Intent.RESUME, List.of())).isNull());
+        others.forEach(machine -> assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of()))
+                .isNull());
         cluster.await(SimulatedCluster.append(raiser, "without it"));
         cluster.runFor(1_000);
         assertThat(cluster.leader()).isEqualTo(raiser);
@@ -268,7 +268,8 @@ final class UpgradeTest {
                 refusals.add(Objects.requireNonNull(cause));
             }
         });
-        assertThat(joiner.start(Startup.Intent.JOIN, List.of(first.address()))).isNull();
+        assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of(first.address())))
+                .isNull();
         cluster.runFor(10_000);
         assertThat(refusals).singleElement().satisfies(refusal -> assertThat(refusal)
                 .isInstanceOf(JoinException.class)
@@ -279,7 +280,7 @@ final class UpgradeTest {
 
         joiner.kill();
         joiner.setHighestLevel(NEWER);
-        cluster.up(joiner, Startup.Intent.JOIN, first);
+        cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
         assertThat(SimulatedCluster.member(joiner).status().protocolLevel()).isEqualTo(2);
     }
 
@@ -325,7 +326,7 @@ final class UpgradeTest {
         awaitLevel(2, List.of(first, second));
 
         third.setHighestLevel(OLDER); // it can't be sent the log that says so
-        assertThat(third.start(Startup.Intent.RESUME, List.of())).isNull();
+        assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
         cluster.runFor(5_000);
         assertThat(SimulatedCluster.member(third).status().obstacle())
                 .contains("has reached protocol level 2, and you know level 1 at most")
@@ -342,21 +343,21 @@ final class UpgradeTest {
         third.setHighestLevel(NEWER);
         cluster.runFor(5_000);
         cluster.whenConfigurationIsAppended(cluster.leader(), third::kill);
-        assertThat(third.start(Startup.Intent.RESUME, List.of())).isNull();
+        assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
         awaitLevel(2, List.of(first, second));
         third.setHighestLevel(OLDER);
-        assertThat(third.start(Startup.Intent.RESUME, List.of())).isNull();
+        assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
 
         Machine joiner = cluster.machine();
         joiner.setHighestLevel(NEWER);
         Machine leader = cluster.leader();
         cluster.whenConfigurationIsAppended( // it is a learner, and then to become a voter
                 leader, () -> cluster.whenConfigurationIsAppended(leader, joiner::kill));
-        assertThat(joiner.start(Startup.Intent.JOIN, List.of(third.address(), first.address())))
+        assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of(third.address(), first.address())))
                 .isNull();
         cluster.runUntil(() -> !joiner.isUp(), 60_000, "the joiner has the log, and is no voter yet");
         cluster.cutOff(joiner, List.of(first, second));
-        cluster.up(joiner, Startup.Intent.RESUME);
+        cluster.up(joiner, MemberBootstrap.Intent.RESUME);
         cluster.runFor(1_000);
         cluster.network().healAll();
         cluster.await(SimulatedCluster.append(joiner, "it is in"));
@@ -367,7 +368,7 @@ final class UpgradeTest {
         SimulatedCluster founded = new SimulatedCluster(3);
         Machine alone = founded.machine();
         alone.setHighestLevel(NEWER);
-        founded.up(alone, Startup.Intent.START);
+        founded.up(alone, MemberBootstrap.Intent.START);
         founded.runUntil(() -> founded.configuration(alone).level() == 2, 1_000, "its level is 2");
     }
 
@@ -381,15 +382,16 @@ final class UpgradeTest {
         LogOptions options = LogOptions.defaults().withHighestLevel(NEWER);
         try (DataDirectory directory = DataDirectory.open(restored.disk(), data, options)) {
             assertThatExceptionOfType(InvalidDataException.class)
-                    .isThrownBy(() -> new Restoration(directory, backup, OLDER))
+                    .isThrownBy(() -> new BackupRestorer(directory, backup, OLDER))
                     .withMessageStartingWith(
                             "the backup is of a cluster that had reached protocol level 2, and this member"
                                     + " goes up to level 1: ");
             assertThat(directory.identity()).isEmpty();
-            new Restoration(directory, backup, NEWER).run(new MemberId(7, 8), new ClusterId(9, 10), restored.address());
+            new BackupRestorer(directory, backup, NEWER)
+                    .run(new MemberId(7, 8), new ClusterId(9, 10), restored.address());
         }
         restored.setHighestLevel(NEWER);
-        cluster.up(restored, Startup.Intent.RESUME);
+        cluster.up(restored, MemberBootstrap.Intent.RESUME);
         assertThat(level(restored)).isEqualTo(2);
         cluster.await(SimulatedCluster.append(restored, "goes on"));
         assertThat(lines(restored)).containsExactly("kept", "goes on");
@@ -428,7 +430,7 @@ final class UpgradeTest {
         first.setHighestLevel(OLDER);
         assertThat(refusal(first)).hasMessageContaining("has reached protocol level 2");
         first.setHighestLevel(NEWER);
-        cluster.up(first, Startup.Intent.RESUME);
+        cluster.up(first, MemberBootstrap.Intent.RESUME);
         assertThat(cluster.configuration(first).servers()).hasSize(1);
         assertThat(level(first)).isEqualTo(2);
     }

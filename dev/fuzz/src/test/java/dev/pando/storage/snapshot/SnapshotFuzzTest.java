@@ -9,6 +9,11 @@ import dev.pando.fuzz.Allocation;
 import dev.pando.fuzz.Checksums;
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.snapshot.format.ChunkFormat;
+import dev.pando.storage.snapshot.format.SnapshotHeader;
+import dev.pando.storage.snapshot.format.SnapshotInput;
+import dev.pando.storage.snapshot.format.SnapshotNames;
+import dev.pando.storage.snapshot.transfer.TransferCheckpoint;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -68,14 +73,14 @@ final class SnapshotFuzzTest {
     private static void mendChunks(ByteBuffer in, int from) {
         int at = from;
         int number = 0;
-        while (at + Chunks.HEAD_BYTES <= in.capacity()) {
-            Chunks.Head head = Chunks.head(in, at);
-            int room = in.capacity() - at - Chunks.HEAD_BYTES;
+        while (at + ChunkFormat.HEAD_BYTES <= in.capacity()) {
+            ChunkFormat.Head head = ChunkFormat.head(in, at);
+            int room = in.capacity() - at - ChunkFormat.HEAD_BYTES;
             if (!head.isPlausible() || head.length() > room) {
                 return;
             }
-            Chunks.putHead(in, at, head.length(), head.contentLength(), head.kind(), number++, HEADER.id());
-            at += Chunks.HEAD_BYTES + head.length();
+            ChunkFormat.putHead(in, at, head.length(), head.contentLength(), head.kind(), number++, HEADER.id());
+            at += ChunkFormat.HEAD_BYTES + head.length();
         }
     }
 
@@ -84,7 +89,7 @@ final class SnapshotFuzzTest {
             SnapshotHeader.Found found = SnapshotHeader.read(file, PATH, GROUP);
             try (SnapshotInput input = new SnapshotInput(file, PATH, found, bytes.length)) {
                 for (ByteBuffer content = input.next(); content != null; content = input.next()) {
-                    assertThat(content.remaining()).isBetween(1, Chunks.MAX_CONTENT_BYTES);
+                    assertThat(content.remaining()).isBetween(1, ChunkFormat.MAX_CONTENT_BYTES);
                 }
             }
         } catch (StorageException expected) {
@@ -104,7 +109,7 @@ final class SnapshotFuzzTest {
             MemoryDisk disk = MemoryDisk.holding(Map.of(path, each));
             Allocation.bounded(each.length, () -> {
                 try {
-                    IncomingState.indexIn(disk, path, GROUP);
+                    TransferCheckpoint.indexIn(disk, path, GROUP);
                 } catch (StorageException expected) {
                     // and nothing else
                 }

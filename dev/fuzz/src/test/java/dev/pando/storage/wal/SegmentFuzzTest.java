@@ -9,6 +9,19 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.BadFrameException;
+import dev.pando.storage.wal.format.Checksum;
+import dev.pando.storage.wal.format.Frame;
+import dev.pando.storage.wal.format.FrameCursor;
+import dev.pando.storage.wal.format.FrameHeader;
+import dev.pando.storage.wal.format.IndexFile;
+import dev.pando.storage.wal.format.LogEnd;
+import dev.pando.storage.wal.format.LogPosition;
+import dev.pando.storage.wal.format.SealedSegment;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentIndex;
+import dev.pando.storage.wal.format.SegmentKey;
+import dev.pando.storage.wal.format.VoteFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -101,7 +114,7 @@ final class SegmentFuzzTest {
     void aSidecar(byte[] bytes) throws Exception {
         SegmentHeader header =
                 new SegmentHeader(KEY, 1, 1 << 20, LogEnd.EMPTY, SegmentHeader.Predecessor.NONE, 0, null);
-        Segment segment = new Segment(PATH, header, BLOCK_BYTES, 1 << 20, 99, 1000);
+        SealedSegment segment = new SealedSegment(PATH, header, BLOCK_BYTES, 1 << 20, 99, 1000);
         byte[] sidecar = Arrays.copyOf(bytes, Math.max(88, bytes.length / 8 * 8));
         ByteBuffer.wrap(sidecar)
                 .putLong(0, 0x50414e444f494458L)
@@ -114,7 +127,7 @@ final class SegmentFuzzTest {
         for (byte[] each : new byte[][] {bytes, Checksums.mended(sidecar, 12)}) {
             MemoryDisk disk = MemoryDisk.holding(Map.of(segment.sidecar(), each));
             Allocation.bounded(each.length, () -> {
-                SegmentIndex index = Sidecar.read(disk, segment);
+                SegmentIndex index = IndexFile.read(disk, segment);
                 assertThat(index == null || index.points() * 16 <= each.length).isTrue();
             });
         }

@@ -1,0 +1,25 @@
+package dev.pando.cli.lab.bench;
+
+import dev.pando.Appended;
+import dev.pando.Member;
+import dev.pando.PandoClient;
+import dev.pando.recipes.ReplicatedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * A way to a cluster: a member in this process, or a client.
+ *
+ * @param append to its log
+ * @param map of a name
+ */
+record ClusterHandle(Function<byte[], CompletableFuture<Appended>> append, Function<String, ReplicatedMap> map) {
+
+    static ClusterHandle of(Member member) {
+        return new ClusterHandle(member.log()::appendAsync, name -> ReplicatedMap.of(member, name));
+    }
+
+    static ClusterHandle of(PandoClient client) {
+        return new ClusterHandle(client::appendAsync, name -> ReplicatedMap.of(client, name));
+    }
+}

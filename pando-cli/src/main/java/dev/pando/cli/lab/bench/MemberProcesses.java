@@ -1,0 +1,103 @@
+package dev.pando.cli.lab.bench;
+
+import dev.pando.PandoClient;
+import dev.pando.cli.lab.process.Cluster;
+import dev.pando.cli.lab.process.MemberProcess;
+import dev.pando.cli.lab.process.OwnUsage;
+import dev.pando.cli.lab.process.PlacementStrategy;
+import dev.pando.cli.lab.process.ProgramCommand;
+import dev.pando.cli.lab.process.Supervision;
+import dev.pando.cli.lab.process.Usage;
+import dev.pando.cli.lab.process.Workspace;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.PandoFacade;
+import dev.pando.cli.support.ShutdownHook;
+import dev.pando.transport.TlsOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Members of one cluster, each in a process of its own, on loopback, and clients in this process. Where a signal ends this one the
+ * others are killed, and the workspace goes. For one thread.
+ */
+final class MemberProcesses implements LoadedCluster {
+    private final Cluster cluster;
+    private final int clientCount;
+    private final List<PandoClient> clients = new ArrayList<>();
+    private final OwnUsage own = new OwnUsage();
+    private final ShutdownHook hook;
+
+    private MemberProcesses(Cluster cluster, int clientCount, Workspace workspace) {
+        this.cluster = cluster;
+        this.clientCount = clientCount;
+        this.hook = Supervision.endWithProcess(cluster::killNow, workspace);
+    }
+
+    /**
+     * Starts one, and has the others join it. Their Java has the flags of this one.
+     *
+     * @param options of all of them
+     * @param clients that share the load
+     * @param tls of the clients; null for connections without
+     */
+    static MemberProcesses grow(
+            int count,
+            Workspace workspace,
+            List<String> options,
+            int clients,
+            PandoFacade library,
+            @Nullable TlsOptions tls)
+            throws IOException, InterruptedException {
+        PlacementStrategy sites = PlacementStrategy.onLoopback(ProgramCommand.again());
+        MemberProcesses grown =
+                new MemberProcesses(new Cluster(workspace.folder(), sites, options, library, tls), clients, workspace);
+        try {
+            grown.cluster.grow(count);
+            return grown;
+        } catch (RuntimeException | IOException | InterruptedException e) {
+            grown.close();
+            if (grown.hook.isRunning()) {
+                throw new CommandException("interrupted: the members were ended");
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public List<ClusterHandle> access(Where at) throws InterruptedException {
+        MemberProcess leader = cluster.leader().member();
+        MemberProcess asked = cluster.members().stream()
+                .filter(member -> at == Where.follower && member != leader)
+                .findFirst()
+                .orElse(leader);
+        for (int i = 0; i < clientCount; i++) {
+            clients.add(cluster.connect(List.of(asked.address())));
+        }
+        return clients.stream().map(ClusterHandle::of).toList();
+    }
+
+    @Override
+    public Usage usage() throws InterruptedException {
+        Usage all = own.now(List.of());
+        for (MemberProcess member : cluster.members()) {
+            all = all.and(member.usage());
+        }
+        return all;
+    }
+
+    @Override
+    public Stream<Path> folders() {
+        return cluster.members().stream().map(MemberProcess::data);
+    }
+
+    @Override
+    public void close() {
+        clients.forEach(PandoClient::close);
+        cluster.close();
+        hook.remove();
+    }
+}

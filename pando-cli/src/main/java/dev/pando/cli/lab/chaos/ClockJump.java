@@ -1,0 +1,44 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.cli.lab.process.MemberProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/** The wall clocks of some members jump by hours or days, and back again later. Nothing may come of it. */
+final class ClockJump implements Fault {
+    private static final int MAX_HOURS = 20 * 24;
+
+    private final Clocks clocks;
+    private final Victims victims;
+    private final Random random;
+
+    ClockJump(Clocks clocks, Victims victims, Random random) {
+        this.clocks = clocks;
+        this.victims = victims;
+        this.random = random;
+    }
+
+    @Override
+    public FaultKind kind() {
+        return FaultKind.CLOCK_JUMP;
+    }
+
+    @Override
+    public Harm inflict() throws IOException, InterruptedException {
+        List<MemberProcess> wrong = List.copyOf(victims.some());
+        int hours = 1 + random.nextInt(random.nextBoolean() ? 24 : MAX_HOURS);
+        int difference = random.nextBoolean() ? hours : -hours;
+        set(wrong, Duration.ofHours(difference));
+        String what = "had the clocks of %s jump by %+,d h".formatted(Names.of(wrong), difference);
+        return new Harm(what, Set.of(), () -> set(wrong, Duration.ZERO));
+    }
+
+    private void set(List<MemberProcess> members, Duration difference) throws IOException {
+        for (MemberProcess member : members) {
+            clocks.set(member, difference);
+        }
+    }
+}

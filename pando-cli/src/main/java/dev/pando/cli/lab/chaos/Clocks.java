@@ -1,0 +1,96 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.cli.lab.process.MemberProcess;
+import dev.pando.cli.lab.process.ProgramCommand;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A wall clock for each member that can be wrong: a small library, compiled for the run, adds what a file says to what the system's
+ * clock does. Monotonic time stays as it is. For one thread.
+ */
+final class Clocks {
+    private static final String SOURCE = "wallclock.c";
+    private static final Duration TRIAL = Duration.ofDays(100);
+
+    private final Path library;
+    private final Path folder;
+
+    private Clocks(Path library, Path folder) {
+        this.library = library;
+        this.folder = folder;
+    }
+
+    /** Empty where there is no C compiler, or programs take no notice of what it makes. */
+    static Optional<Clocks> in(Path folder) throws IOException, InterruptedException {
+        Files.createDirectories(folder);
+        Path source = folder.resolve(SOURCE);
+        try (InputStream content = Objects.requireNonNull(Clocks.class.getResourceAsStream(SOURCE))) {
+            Files.copy(content, source);
+        }
+        Clocks clocks = new Clocks(folder.resolve("wallclock.so"), folder);
+        return compiles(source, clocks.library) && clocks.areObeyed() ? Optional.of(clocks) : Optional.empty();
+    }
+
+    /** Whether a program goes by them: not where it brings its own system library, or may load no other. */
+    private boolean areObeyed() throws IOException, InterruptedException {
+        int nobody = 0;
+        List<String> command =
+                with(nobody, new ProgramCommand(List.of("date", "+%s"))).prefix();
+        set(nobody, TRIAL);
+        Commands.Ended date = Commands.ended(command);
+        long rightSeconds = System.currentTimeMillis() / 1000;
+        return date.exitCode() == 0
+                && date.said().matches("\\d{1,18}")
+                && Long.parseLong(date.said()) - rightSeconds > TRIAL.toSeconds() / 2;
+    }
+
+    private static boolean compiles(Path source, Path library) throws InterruptedException {
+        try {
+            return Commands.ended(List.of(
+                                    "cc", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl"))
+                            .exitCode()
+                    == 0;
+        } catch (IOException e) {
+            return false; // there is no cc
+        }
+    }
+
+    /** The same program, with the clock of this member. */
+    ProgramCommand with(int number, ProgramCommand program) throws IOException {
+        set(number, Duration.ZERO);
+        List<String> command =
+                new ArrayList<>(List.of("env", "LD_PRELOAD=" + library, "PANDO_WALL_CLOCK=" + file(number)));
+        command.addAll(program.prefix());
+        return new ProgramCommand(command);
+    }
+
+    /** Has it differ by so much from what it should say, at once. */
+    void set(MemberProcess member, Duration difference) throws IOException {
+        set(member.number(), difference);
+    }
+
+    /** In place: members have the file in memory. */
+    private void set(int number, Duration difference) throws IOException {
+        ByteBuffer seconds = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
+        seconds.putLong(0, difference.toSeconds());
+        try (FileChannel file = FileChannel.open(file(number), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.write(seconds, 0);
+        }
+    }
+
+    private Path file(int number) {
+        return folder.resolve(String.valueOf(number));
+    }
+}

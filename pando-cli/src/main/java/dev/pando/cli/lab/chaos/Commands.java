@@ -1,0 +1,38 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.cli.support.CommandException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The system's own programs, each for a moment. */
+final class Commands {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private Commands() {}
+
+    /** How a command has ended, and what it said. */
+    record Ended(int exitCode, String said) {}
+
+    /** @throws CommandException if it fails */
+    static void run(String... command) throws IOException, InterruptedException {
+        Ended ended = ended(List.of(command));
+        if (ended.exitCode() != 0) {
+            throw new CommandException(
+                    "`" + String.join(" ", command) + "` failed: " + ended.said() + "; use --network relay");
+        }
+    }
+
+    static Ended ended(List<String> command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (!process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            process.destroyForcibly();
+            return new Ended(-1, "it did not end");
+        }
+        return new Ended(process.exitValue(), said.strip());
+    }
+}

@@ -1,0 +1,76 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.cli.lab.process.MemberProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/** The disks of some members have no room for anything more, until one of them has said so. */
+final class FullDisk implements Fault {
+    private static final int FILL_MS = 10;
+
+    /** What a member says then. Clients can't be asked: where a majority lacks room, none gets in. */
+    private static final String COMPLAINT = "has no room for";
+
+    private final Disks disks;
+    private final Victims victims;
+    private final Duration patience;
+
+    /** @param patience how long it may take until somebody needs room */
+    FullDisk(Disks disks, Victims victims, Duration patience) {
+        this.disks = disks;
+        this.victims = victims;
+        this.patience = patience;
+    }
+
+    @Override
+    public FaultKind kind() {
+        return FaultKind.FULL_DISK;
+    }
+
+    @Override
+    public Harm inflict() throws IOException, InterruptedException {
+        List<MemberProcess> full = List.copyOf(victims.some());
+        long before = complaints(full);
+        fill(full);
+        return new Harm(
+                "filled the disks of " + Names.of(full),
+                Set.copyOf(full),
+                () -> isFelt(full, before),
+                () -> free(full));
+    }
+
+    private void fill(List<MemberProcess> members) throws IOException {
+        for (MemberProcess member : members) {
+            disks.fill(member);
+        }
+    }
+
+    /** What members delete meanwhile is taken from them, before they fill it again themselves. */
+    private boolean isFelt(List<MemberProcess> full, long before) throws IOException, InterruptedException {
+        long endNs = System.nanoTime() + patience.toNanos();
+        while (complaints(full) == before) {
+            if (System.nanoTime() - endNs > 0) {
+                return false;
+            }
+            fill(full);
+            Thread.sleep(FILL_MS);
+        }
+        return true;
+    }
+
+    private static long complaints(List<MemberProcess> members) throws IOException {
+        long count = 0;
+        for (MemberProcess member : members) {
+            count += member.countSaid(COMPLAINT);
+        }
+        return count;
+    }
+
+    private void free(List<MemberProcess> full) throws IOException {
+        for (MemberProcess member : full) {
+            disks.free(member);
+        }
+    }
+}

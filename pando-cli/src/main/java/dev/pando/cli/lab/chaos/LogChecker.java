@@ -1,0 +1,73 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.oracle.CommittedWrite;
+import dev.pando.testkit.oracle.History;
+import dev.pando.testkit.oracle.LogOrder;
+import dev.pando.testkit.oracle.Operation;
+import dev.pando.testkit.oracle.Result;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether a correct log could have given these answers and these entries: everybody has read the same, without gaps; and each acknowledged
+ * append stands there once, where its client was told, and after all that was acknowledged before it began ({@link LogOrder}).
+ */
+final class LogChecker {
+    private LogChecker() {}
+
+    /**
+     * The first thing that is wrong with each reading, in one sentence.
+     *
+     * @param readings one at least
+     */
+    static List<String> violations(List<AppendCall> calls, List<ObservedLog> readings) {
+        History history = Histories.of(calls, call -> new Operation.Write("log", call.value()), LogChecker::answer);
+        ObservedLog longest = Collections.max(
+                readings, Comparator.comparingInt(reading -> reading.entries().size()));
+        List<String> violations = new ArrayList<>();
+        for (ObservedLog reading : readings) {
+            gap(reading)
+                    .or(() -> earlyEnd(reading))
+                    .or(() -> Optional.ofNullable(LogOrder.check(reading.appends(), history))
+                            .map(Violation::getMessage))
+                    .or(() -> difference(reading, longest))
+                    .ifPresent(what -> violations.add(reading.who() + ": " + what));
+        }
+        return violations;
+    }
+
+    private static Optional<Result> answer(AppendCall call) {
+        return Optional.ofNullable(call.where()).map(where -> new Result.Written(where.index(), where.term()));
+    }
+
+    private static Optional<String> gap(ObservedLog reading) {
+        long before = 0;
+        for (CommittedWrite entry : reading.entries()) {
+            if (entry.index() != before + 1) {
+                return Optional.of("entry " + entry.index() + " came after " + before);
+            }
+            before++;
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> earlyEnd(ObservedLog reading) {
+        return Optional.ofNullable(reading.failure())
+                .map(why -> "nothing came after entry " + reading.entries().size() + ": " + why);
+    }
+
+    private static Optional<String> difference(ObservedLog reading, ObservedLog longest) {
+        for (int i = 0; i < reading.entries().size(); i++) {
+            CommittedWrite own = reading.entries().get(i);
+            CommittedWrite other = longest.entries().get(i);
+            if (!own.equals(other)) {
+                return Optional.of("has " + own + ", where " + longest.who() + " has " + other);
+            }
+        }
+        return Optional.empty();
+    }
+}

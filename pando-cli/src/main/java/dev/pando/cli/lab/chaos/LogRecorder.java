@@ -1,0 +1,70 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.Entry;
+import dev.pando.Listener;
+import dev.pando.testkit.oracle.CommittedWrite;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Notes all that a listener is given, on a thread of its own, which ends with that listener. */
+final class LogRecorder {
+    private static final int PATIENCE_SECONDS = 60;
+
+    private final String who;
+
+    // Guarded by this.
+    private final List<CommittedWrite> entries = new ArrayList<>();
+    private long lastIndex;
+    private boolean hasEnded;
+    private @Nullable String failure;
+
+    private LogRecorder(String who) {
+        this.who = who;
+    }
+
+    /** Begins. */
+    static LogRecorder to(Listener listener, String who) {
+        LogRecorder listening = new LogRecorder(who);
+        Thread thread = new Thread(() -> listening.run(listener), "chaos-listener");
+        thread.setDaemon(true);
+        thread.start();
+        return listening;
+    }
+
+    private void run(Listener listener) {
+        try {
+            listener.forEach(this::note);
+            end(null);
+        } catch (RuntimeException e) {
+            end(e.toString());
+        }
+    }
+
+    private synchronized void note(Entry entry) {
+        entries.add(ObservedLog.of(entry));
+        lastIndex = entry.index();
+        notifyAll();
+    }
+
+    private synchronized void end(@Nullable String why) {
+        hasEnded = true;
+        failure = why;
+        notifyAll();
+    }
+
+    /** Waits until the listener has come to an index or has ended, for a minute at most. */
+    synchronized ObservedLog upTo(long index) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (lastIndex < index && !hasEnded) {
+            long leftNs = deadlineNs - System.nanoTime();
+            if (leftNs <= 0) {
+                return new ObservedLog(
+                        who, List.copyOf(entries), "the rest did not come within " + PATIENCE_SECONDS + " s");
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+        }
+        return new ObservedLog(who, List.copyOf(entries), failure);
+    }
+}

@@ -1,0 +1,86 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.Appended;
+import dev.pando.Listener;
+import dev.pando.Member;
+import dev.pando.PandoClient;
+import dev.pando.RaftException;
+import dev.pando.RaftOptions;
+import dev.pando.cli.lab.chaos.Call.Outcome;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** Clients append to a log that belongs to no machine, and two of them listen to it through all faults. Nobody compacts it. */
+final class LogWorkload implements Workload {
+    /** Of a run: all of them are kept, by each member and by who judges. */
+    static final int MAX_APPENDS = 1_000_000;
+
+    /** More than an append takes on disk, with its share of small files and their indexes. */
+    static final int DISK_BYTES_PER_APPEND = 400;
+
+    private final Calls calls;
+    private final AtomicLong lastValue = new AtomicLong();
+    private final AtomicLong lastAcknowledgedIndex = new AtomicLong();
+    private final List<LogRecorder> listeners = new ArrayList<>();
+    private final List<ObservedLog> ofMembers = new ArrayList<>();
+
+    LogWorkload(Calls calls) {
+        this.calls = calls;
+    }
+
+    @Override
+    public String label() {
+        return "append to the log, and two of them listen to it";
+    }
+
+    @Override
+    public RaftOptions register(RaftOptions options) {
+        return options;
+    }
+
+    @Override
+    public Runnable client(Member replica) {
+        listeners.add(LogRecorder.to(replica.log().listen(1), "the listener at the read replica"));
+        return () -> append(0, replica.log()::append);
+    }
+
+    @Override
+    public Runnable client(int number, PandoClient connection) {
+        if (number == 1) {
+            listeners.add(LogRecorder.to(connection.tail(1, true), "the listener of client 1"));
+        }
+        return () -> append(number, connection::append);
+    }
+
+    private void append(int client, Function<byte[], Appended> log) {
+        long value = lastValue.incrementAndGet();
+        long startNs = calls.nowNs();
+        try {
+            Appended where =
+                    log.apply(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+            calls.add(new AppendCall(client, value, where, startNs, calls.nowNs(), Outcome.OK));
+            lastAcknowledgedIndex.accumulateAndGet(where.index(), Math::max);
+        } catch (RaftException e) {
+            calls.add(new AppendCall(client, value, null, startNs, calls.nowNs(), Outcome.after(e)));
+        }
+    }
+
+    @Override
+    public void readThrough(String member, int number, PandoClient connection) throws InterruptedException {
+        try (Listener all = connection.tail(1, true)) {
+            ofMembers.add(LogRecorder.to(all, member).upTo(lastAcknowledgedIndex.get()));
+        }
+    }
+
+    @Override
+    public List<String> violations() throws InterruptedException {
+        List<ObservedLog> readings = new ArrayList<>(ofMembers);
+        for (LogRecorder listening : listeners) {
+            readings.add(listening.upTo(lastAcknowledgedIndex.get()));
+        }
+        return LogChecker.violations(calls.ended(AppendCall.class), readings);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.cli.lab.process.Cluster;
+import dev.pando.cli.lab.process.MemberProcess;
+import java.io.IOException;
+
+/** A member joins, and one leaves: any of them, the leader too. */
+final class MembershipChurn implements Fault {
+    private final Cluster cluster;
+    private final FaultEnvironment surroundings;
+    private final Victims victims;
+
+    MembershipChurn(Cluster cluster, FaultEnvironment surroundings, Victims victims) {
+        this.cluster = cluster;
+        this.surroundings = surroundings;
+        this.victims = victims;
+    }
+
+    @Override
+    public FaultKind kind() {
+        return FaultKind.MEMBERSHIP;
+    }
+
+    @Override
+    public Harm inflict() throws IOException, InterruptedException {
+        MemberProcess joined = cluster.join();
+        MemberProcess leaving = victims.one();
+        cluster.leave(leaving);
+        surroundings.forget(leaving);
+        return Harm.past("had %s join and %s leave".formatted(Names.of(joined), Names.of(leaving)));
+    }
+}

@@ -1,0 +1,120 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.cli.lab.chaos.proxy.Caller;
+import dev.pando.cli.lab.chaos.proxy.Direction;
+import dev.pando.cli.lab.chaos.proxy.FaultProxy;
+import dev.pando.cli.lab.process.MemberPlacement;
+import dev.pando.cli.lab.process.MemberProcess;
+import dev.pando.cli.lab.process.ProgramCommand;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Loopback, with a relay before each member: all who call a member go through its relay, which holds back, or delays, what they
+ * say and are told. Needs no privileges.
+ */
+final class ProxyNetwork implements Network {
+    private final ProgramCommand program;
+    private final Random random;
+    private final boolean hasTls;
+    /** By the numbers of the members. */
+    private final Map<Integer, FaultProxy> relays = new HashMap<>();
+
+    private final List<Hold> holds = new ArrayList<>();
+    private final Set<FaultProxy> slowed = new HashSet<>();
+
+    private record Hold(FaultProxy relay, Caller caller, Direction direction) {}
+
+    /**
+     * @param random of delays
+     * @param hasTls whether members speak TLS: then nobody else sees who calls
+     */
+    ProxyNetwork(ProgramCommand program, Random random, boolean hasTls) {
+        this.program = program;
+        this.random = random;
+        this.hasTls = hasTls;
+    }
+
+    @Override
+    public String label() {
+        return "loopback, with a relay before each member";
+    }
+
+    @Override
+    public MemberPlacement site(int number) throws IOException {
+        String address = MemberProcess.freeAddress();
+        FaultProxy relay = new FaultProxy(random);
+        relay.forwardTo(address);
+        relays.put(number, relay);
+        return new MemberPlacement(address, program, List.of("--advertise", relay.address()));
+    }
+
+    @Override
+    public String ownAddress() {
+        return "127.0.0.1:0";
+    }
+
+    @Override
+    public boolean canCut() {
+        return !hasTls;
+    }
+
+    /** What one sends to another goes over connections that either of them has made. */
+    @Override
+    public void cut(MemberProcess from, MemberProcess to) {
+        hold(relay(to), Caller.member(from.id()), Direction.TO_MEMBER);
+        hold(relay(from), Caller.member(to.id()), Direction.FROM_MEMBER);
+    }
+
+    private void hold(FaultProxy relay, Caller caller, Direction direction) {
+        relay.hold(caller, direction);
+        holds.add(new Hold(relay, caller, direction));
+    }
+
+    @Override
+    public boolean canSlow() {
+        return true;
+    }
+
+    /** What others send to the member comes late as well. */
+    @Override
+    public void slow(MemberProcess member, Duration delay, Duration jitter, int lossPercent) {
+        FaultProxy relay = relay(member);
+        relay.delay(delay, jitter, lossPercent);
+        slowed.add(relay);
+    }
+
+    @Override
+    public void heal() {
+        holds.forEach(hold -> hold.relay().release(hold.caller(), hold.direction()));
+        holds.clear();
+        slowed.forEach(relay -> relay.delay(Duration.ZERO, Duration.ZERO, 0));
+        slowed.clear();
+    }
+
+    @Override
+    public void forget(MemberProcess member) {
+        FaultProxy relay = Objects.requireNonNull(relays.remove(member.number()));
+        holds.removeIf(hold -> hold.relay() == relay);
+        slowed.remove(relay);
+        relay.close();
+    }
+
+    @Override
+    public void close() {
+        relays.values().forEach(FaultProxy::close);
+        relays.clear();
+    }
+
+    private FaultProxy relay(MemberProcess member) {
+        return Objects.requireNonNull(relays.get(member.number()), () -> "no relay before " + member);
+    }
+}

@@ -1,0 +1,33 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.cli.lab.process.Cluster;
+import dev.pando.cli.lab.process.MemberProcess;
+import java.io.IOException;
+
+/** A member is killed and its data deleted; a new one takes its place. */
+final class Replacement implements Fault {
+    private final Cluster cluster;
+    private final FaultEnvironment surroundings;
+    private final Victims victims;
+
+    Replacement(Cluster cluster, FaultEnvironment surroundings, Victims victims) {
+        this.cluster = cluster;
+        this.surroundings = surroundings;
+        this.victims = victims;
+    }
+
+    @Override
+    public FaultKind kind() {
+        return FaultKind.REPLACE;
+    }
+
+    @Override
+    public Harm inflict() throws IOException, InterruptedException {
+        MemberProcess lost = victims.one();
+        lost.kill();
+        lost.deleteData();
+        MemberProcess replacement = cluster.replace(lost);
+        surroundings.forget(lost);
+        return Harm.past("replaced %s, whose data was lost, by %s".formatted(Names.of(lost), Names.of(replacement)));
+    }
+}

@@ -1,0 +1,99 @@
+package dev.pando.cli.lab.chaos;
+
+import dev.pando.cli.lab.process.Cluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** What a run can do of what was asked for, and why not the rest. */
+final class SupportedFaults {
+    private final Cluster cluster;
+    private final FaultEnvironment surroundings;
+    private final Victims victims;
+    private final Random random;
+    private final Duration electionTimeout;
+    private final List<Fault> faults = new ArrayList<>();
+    private final List<String> leftOut = new ArrayList<>();
+
+    /** @param electionTimeout of the members */
+    SupportedFaults(
+            Set<FaultKind> wanted,
+            Cluster cluster,
+            FaultEnvironment surroundings,
+            Random random,
+            Duration electionTimeout) {
+        this.cluster = cluster;
+        this.surroundings = surroundings;
+        this.victims = new Victims(cluster, random);
+        this.random = random;
+        this.electionTimeout = electionTimeout;
+        EnumSet.copyOf(wanted).forEach(this::add);
+    }
+
+    List<Fault> faults() {
+        return List.copyOf(faults);
+    }
+
+    /** Each with its reason, for people. */
+    List<String> leftOut() {
+        return List.copyOf(leftOut);
+    }
+
+    private void add(FaultKind kind) {
+        Network network = surroundings.network();
+        switch (kind) {
+            case KILL -> faults.add(new Kill(cluster, victims, random));
+            case PAUSE -> faults.add(new Pause(victims));
+            case RESTART -> faults.add(new RollingRestart(cluster));
+            case MEMBERSHIP -> faults.add(new MembershipChurn(cluster, surroundings, victims));
+            case REPLACE -> faults.add(new Replacement(cluster, surroundings, victims));
+            case PARTITION ->
+                add(
+                        kind,
+                        network.canCut() ? network : null,
+                        through -> new Partition(through, victims, random),
+                        "with TLS a relay does not see who calls");
+            case SLOW ->
+                add(
+                        kind,
+                        network.canSlow() ? network : null,
+                        through -> new SlowNetwork(through, victims, random, electionTimeout),
+                        "this machine has no tc netem");
+            case FULL_DISK ->
+                add(
+                        kind,
+                        surroundings.disks(),
+                        disks -> new FullDisk(disks, victims, electionTimeout.multipliedBy(10)),
+                        "only members in namespaces have disks of their own");
+            case CLOCK_JUMP ->
+                add(
+                        kind,
+                        surroundings.clocks(),
+                        clocks -> new ClockJump(clocks, victims, random),
+                        "it takes a C compiler, cc, and programs that load its libraries");
+            case AUTHORITY ->
+                add(
+                        kind,
+                        surroundings.certificates(),
+                        certificates -> new CaRotation(cluster, certificates),
+                        "there are no certificates without --tls");
+        }
+    }
+
+    private <T> void add(FaultKind kind, @Nullable T needed, Function<T, Fault> fault, String otherwise) {
+        if (needed == null) {
+            leaveOut(kind, otherwise);
+        } else {
+            faults.add(fault.apply(needed));
+        }
+    }
+
+    private void leaveOut(FaultKind kind, String why) {
+        leftOut.add(kind.label() + " (" + why + ")");
+    }
+}

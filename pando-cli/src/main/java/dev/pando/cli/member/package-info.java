@@ -1,0 +1,5 @@
+/** Commands that run a member. */
+@NullMarked
+package dev.pando.cli.member;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,119 @@
+package dev.pando.cli.offline;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.cli.options.OfflineOptions;
+import dev.pando.cli.output.EntryPrinter;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.storage.Finding;
+import dev.pando.storage.LogVisitor;
+import dev.pando.storage.offline.OfflineDirectory;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "dump",
+        description = {
+            "Prints the entries in a member's log, committed or not, each on a line: index, term, kind, and payload in quotes, as"
+                    + " JSON has it. What is damaged is shown as such, and does not end it. Changes nothing.",
+            "With --json: an object a line with index, term, kind, timeMs, session and sequence (null where there is none),"
+                    + " machine, and payload, or payloadBase64 where it isn't UTF-8; or with lostFrom, lostTo (null where nobody"
+                    + " knows), file, offset and what."
+        },
+        exitCodeList = {
+            " 0:all entries were printed",
+            " 1:some entries are damaged or missing",
+            " 2:wrong options or arguments; a member runs there; or it can't be read"
+        })
+public final class DumpCommand implements Callable<Integer> {
+    private final CliContext environment;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    private OfflineOptions offline = new OfflineOptions();
+
+    @Option(names = "--from", paramLabel = "N", description = "The first index. Default: the first that is there.")
+    private long from = 1;
+
+    @Option(names = "--to", paramLabel = "N", description = "The last index. Default: the last that is there.")
+    private long to = Long.MAX_VALUE;
+
+    public DumpCommand(CliContext environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        if (from < 1 || to < from) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "Indexes begin at 1, and --to is not before --from: not " + from + " to " + to);
+        }
+        Printer printer = new Printer();
+        try (OfflineDirectory directory = offline.open()) {
+            directory.read(from, to, printer);
+        } catch (IOException e) {
+            throw offline.unreadable(e);
+        }
+        environment.out().flush();
+        return (printer.isWhole ? ExitCode.OK : ExitCode.FAILED).code();
+    }
+
+    private final class Printer implements LogVisitor {
+        private boolean isWhole = true;
+
+        @Override
+        public void entry(LogEntry entry) {
+            ObjectNode node = Json.object();
+            String kind = entry.kind().name().toLowerCase(Locale.ROOT);
+            if (offline.json) {
+                node.put("index", entry.index());
+                node.put("term", entry.term());
+                node.put("kind", kind);
+                node.put("timeMs", entry.timeMs());
+                node.put("session", entry.session() == 0 ? null : "%016x".formatted(entry.session()));
+                node.put("sequence", entry.session() == 0 ? null : entry.sequence());
+                node.put("machine", entry.machine());
+                EntryPrinter.putPayload(node, entry.payload());
+                print(Json.line(node));
+            } else {
+                EntryPrinter.putPayload(node, entry.payload());
+                String encoding = node.has("payload") ? "" : "base64 ";
+                print(entry.index() + " " + entry.term() + " " + kind + " " + encoding
+                        + Json.line(node.elements().next()));
+            }
+        }
+
+        @Override
+        public void lost(long first, long last, Optional<Finding> why) {
+            isWhole = false;
+            if (offline.json) {
+                ObjectNode node = Json.object();
+                node.put("lostFrom", first);
+                node.put("lostTo", last == 0 ? null : last);
+                why.ifPresent(finding -> node.setAll(OfflineOptions.json(finding)));
+                node.remove("index");
+                print(Json.line(node));
+            } else {
+                String which = last == first ? "" + first : first + " to " + (last == 0 ? "?" : last);
+                print(which + " lost: " + why.map(OfflineOptions::text).orElse("no file has them."));
+            }
+        }
+
+        private void print(String line) {
+            environment.out().println(line);
+        }
+    }
+}

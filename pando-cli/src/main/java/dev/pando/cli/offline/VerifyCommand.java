@@ -1,0 +1,127 @@
+package dev.pando.cli.offline;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.cli.options.OfflineOptions;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.output.TextTable;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.storage.Finding;
+import dev.pando.storage.SurveyedFile;
+import dev.pando.storage.offline.OfflineDirectory;
+import dev.pando.storage.offline.TrialStart;
+import dev.pando.storage.offline.Verification;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "verify",
+        description = {
+            "Reads every byte of a member's data: identity, term and vote, each record of the log, each snapshot; and tells what"
+                    + " is damaged, and whether the member would start. Changes nothing; works on a disk that is read-only.",
+            "With --json: one object with ok, files (file, holds, bytes, and findings: weight, which is note, damage or"
+                    + " unknown_format, file, offset, index, what) and start (succeeds, refusal, lastIndex, commitIndex)."
+        },
+        exitCodeList = {
+            " 0:all is well; what a crash has left, and the next start deals with, is no damage",
+            " 1:something is damaged, or the member would not start",
+            " 2:wrong options or arguments; a member runs there; or it can't be read, or only by a newer version"
+        })
+public final class VerifyCommand implements Callable<Integer> {
+    private final CliContext environment;
+
+    @Mixin
+    private OfflineOptions offline = new OfflineOptions();
+
+    public VerifyCommand(CliContext environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        try (OfflineDirectory directory = offline.open()) {
+            Verification verification = directory.verify();
+            if (offline.json) {
+                environment.out().println(Json.line(json(verification)));
+            } else {
+                print(verification, environment.out());
+            }
+            environment.out().flush();
+            return exitCode(verification).code();
+        } catch (IOException e) {
+            throw offline.unreadable(e);
+        }
+    }
+
+    private static ExitCode exitCode(Verification verification) {
+        if (verification.isDamaged()) {
+            return ExitCode.FAILED;
+        }
+        return verification.hasUnknownFormat() ? ExitCode.USAGE : ExitCode.OK;
+    }
+
+    private void print(Verification verification, PrintStream out) {
+        TextTable table = new TextTable(List.of("FILE", "BYTES", "HOLDS", "STATE"));
+        for (SurveyedFile file : verification.files()) {
+            table.row(List.of(
+                    offline.directory.relativize(file.path()).toString(),
+                    TextTable.number(file.bytes()),
+                    file.holds(),
+                    state(file)));
+        }
+        out.print(table);
+        for (Finding finding : verification.findings()) {
+            out.println(word(finding.weight()) + ": " + OfflineOptions.text(finding));
+        }
+        TrialStart start = verification.start();
+        out.println(
+                start.succeeds()
+                        ? "a start goes on after entry " + start.lastIndex() + ", with entries up to "
+                                + start.commitIndex() + " known to be committed"
+                        : "a start is refused: " + start.refusal());
+    }
+
+    private static String state(SurveyedFile file) {
+        return file.findings().stream()
+                .map(Finding::weight)
+                .max(Enum::compareTo)
+                .map(VerifyCommand::word)
+                .orElse("ok");
+    }
+
+    private static String word(Finding.Weight weight) {
+        return weight.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    private static ObjectNode json(Verification verification) {
+        ObjectNode node = Json.object();
+        node.put("ok", exitCode(verification) == ExitCode.OK);
+        ArrayNode files = node.putArray("files");
+        for (SurveyedFile file : verification.files()) {
+            ObjectNode each = files.addObject();
+            each.put("file", file.path().toString());
+            each.put("holds", file.holds());
+            each.put("bytes", file.bytes());
+            ArrayNode findings = each.putArray("findings");
+            for (Finding finding : file.findings()) {
+                ObjectNode found = Json.object();
+                found.put("weight", finding.weight().name().toLowerCase(Locale.ROOT));
+                found.setAll(OfflineOptions.json(finding));
+                findings.add(found);
+            }
+        }
+        TrialStart start = verification.start();
+        node.putObject("start")
+                .put("succeeds", start.succeeds())
+                .put("refusal", start.refusal())
+                .put("lastIndex", start.lastIndex())
+                .put("commitIndex", start.commitIndex());
+        return node;
+    }
+}

@@ -1,0 +1,5 @@
+/** Commands that work on a stopped member's data directory. */
+@NullMarked
+package dev.pando.cli.offline;
+
+import org.jspecify.annotations.NullMarked;

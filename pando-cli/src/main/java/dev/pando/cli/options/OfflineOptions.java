@@ -1,0 +1,61 @@
+package dev.pando.cli.options;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ErrorReport;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.storage.DataDirectoryInUseException;
+import dev.pando.storage.Finding;
+import dev.pando.storage.StorageException;
+import dev.pando.storage.offline.OfflineDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** What the commands have in common that look after a member which does not run. */
+public final class OfflineOptions {
+    @Parameters(paramLabel = "DIR", description = "The member's data directory. The member must not run.")
+    public Path directory = Path.of("");
+
+    @Option(names = "--json", description = "Print JSON.")
+    public boolean json;
+
+    /** @throws CommandException with exit code 2 if it can't be looked at */
+    public OfflineDirectory open() {
+        try {
+            return OfflineDirectory.open(directory);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    public CommandException unreadable(IOException error) {
+        if (error instanceof DataDirectoryInUseException) {
+            return new CommandException(
+                    ExitCode.USAGE,
+                    "A member runs in " + directory + ": stop it first, or look at a copy of the directory.",
+                    error);
+        }
+        String message = error instanceof StorageException
+                ? String.valueOf(error.getMessage())
+                : directory + " can't be read: " + ErrorReport.of(error).message();
+        return new CommandException(ExitCode.USAGE, message, error);
+    }
+
+    /** Where a finding is, and what it is, for people. */
+    public static String text(Finding finding) {
+        return finding.file() + " at offset " + finding.offset()
+                + (finding.index() > 0 ? " (entry " + finding.index() + ")" : "") + ": " + finding.what();
+    }
+
+    public static ObjectNode json(Finding finding) {
+        ObjectNode node = Json.object();
+        node.put("file", finding.file().toString());
+        node.put("offset", finding.offset());
+        node.put("index", finding.index() > 0 ? finding.index() : null);
+        node.put("what", finding.what());
+        return node;
+    }
+}

@@ -1,0 +1,155 @@
+package dev.pando.cli.output;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.MemberEvent;
+import dev.pando.Status;
+import dev.pando.Status.MemberStatus;
+import dev.pando.core.membership.MemberId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A status, for people and for programs. */
+public final class StatusReport {
+    private static final String UNKNOWN = "-";
+
+    private StatusReport() {}
+
+    public static ObjectNode json(Status status) {
+        ObjectNode node = Json.object();
+        node.put("clusterId", status.cluster().toString());
+        node.put("member", status.self().toString());
+        node.put("term", status.term());
+        node.put("leader", status.leader().map(MemberId::toString).orElse(null));
+        node.put("commitIndex", status.commitIndex());
+        node.put("appliedIndex", status.appliedIndex());
+        node.put("lastIndex", status.lastIndex());
+        node.put("canCommit", status.canCommit());
+        node.put("obstacle", status.obstacle());
+        node.put("spareVoters", status.spareVoters());
+        node.put("protocolLevel", status.protocolLevel());
+        ArrayNode members = node.putArray("members");
+        for (MemberStatus member : status.members()) {
+            ObjectNode each = members.addObject();
+            each.put("id", member.id().toString());
+            each.put("address", member.address());
+            each.put("role", member.role());
+            each.put("state", member.state());
+            putKnown(each, "matchIndex", member.matchIndex());
+            putKnown(each, "lag", member.lag());
+            putKnown(each, "percent", member.percent());
+            putKnown(each, "lastContactMs", member.lastContactMs());
+            putKnown(each, "roundTripMicros", member.roundTripMicros());
+            putKnown(each, "protocolLevel", member.protocolLevel());
+        }
+        status.machines().ifPresent(machines -> {
+            ObjectNode each = node.putObject("machines");
+            each.put("member", status.self().toString());
+            each.put("appliedIndex", machines.appliedIndex());
+            each.put("haltedIndex", machines.haltedIndex());
+            each.put("trouble", machines.trouble());
+        });
+        node.set("vitals", Json.known(status.vitals()));
+        ArrayNode events = node.putArray("events");
+        for (MemberEvent event : status.events()) {
+            ObjectNode each = events.addObject();
+            each.put("number", event.number());
+            each.put("atMs", event.atMs());
+            each.put("kind", event.kind().name());
+            each.put("term", event.term());
+            each.put("about", event.about().map(MemberId::toString).orElse(null));
+            each.put("detail", event.detail());
+        }
+        return node;
+    }
+
+    /** The library says -1 for what it does not know; as a number that would be mistaken for one. */
+    static void putKnown(ObjectNode node, String key, long value) {
+        if (value < 0) {
+            node.putNull(key);
+        } else {
+            node.put(key, value);
+        }
+    }
+
+    /** @param before what was said a moment ago, so that rates can be told; null if nothing was */
+    public static String text(Status status, @Nullable Status before) {
+        Colours colours = Colours.ofThisProcess();
+        TextTable table =
+                new TextTable(List.of("member", "address", "role", "state", "match", "lag", "heard", "round trip"));
+        for (MemberStatus member : status.members()) {
+            table.row(List.of(
+                    member.id().brief(),
+                    member.address(),
+                    colours.role(member.role()),
+                    colours.state(state(member)),
+                    known(member.matchIndex(), ""),
+                    known(member.lag(), ""),
+                    known(member.lastContactMs(), " ms"),
+                    VitalsReport.millis(member.roundTripMicros())));
+        }
+        return summary(status)
+                + System.lineSeparator()
+                + table
+                + System.lineSeparator()
+                + VitalsReport.text(status, before);
+    }
+
+    /** Of a learner, too, how far it is. */
+    private static String state(MemberStatus member) {
+        boolean isBehind = member.state().equals("catching-up") || member.role().equals("learner");
+        return isBehind && member.percent() >= 0 ? member.state() + " " + member.percent() + "%" : member.state();
+    }
+
+    private static String summary(Status status) {
+        List<String> lines = new ArrayList<>();
+        lines.add("cluster     " + status.cluster());
+        lines.add("term        " + status.term());
+        lines.add("leader      " + status.leader().map(id -> named(status, id)).orElse("none known"));
+        lines.add("committed   " + status.commitIndex() + " of " + status.lastIndex());
+        lines.add("can commit  "
+                + (status.canCommit() ? "yes" : Colours.ofThisProcess().trouble("no. " + status.obstacle())));
+        lines.add("may lose    " + mayLose(status.spareVoters()));
+        lines.add("protocol    level " + protocolLevel(status));
+        status.machines()
+                .ifPresent(
+                        machines -> lines.add("machines    of " + status.self().brief() + ": carried out up to "
+                                + machines.appliedIndex()
+                                + (machines.haltedIndex() == 0 ? "" : "; halted. " + machines.trouble())));
+        return String.join(System.lineSeparator(), lines) + System.lineSeparator();
+    }
+
+    /** The protocol level, and who keeps it from rising. */
+    private static String protocolLevel(Status status) {
+        int next = status.nextProtocolLevel();
+        if (next == status.protocolLevel()) {
+            return Integer.toString(next);
+        }
+        List<String> behind = status.members().stream()
+                .filter(member -> member.protocolLevel() < next)
+                .map(member -> named(status, member.id()))
+                .toList();
+        return status.protocolLevel() + "; " + next + " once all members know it"
+                + (behind.isEmpty() ? "" : ": not yet " + String.join(", ", behind));
+    }
+
+    private static String mayLose(int voters) {
+        if (voters == 0) {
+            return "no voter: all that answer are needed";
+        }
+        return voters == 1 ? "any 1 voter" : "any " + voters + " voters";
+    }
+
+    static String named(Status status, MemberId id) {
+        return status.members().stream()
+                .filter(member -> member.id().equals(id))
+                .map(member -> id.brief() + " (" + member.address() + ")")
+                .findFirst()
+                .orElse(id.brief());
+    }
+
+    static String known(long value, String unit) {
+        return value < 0 ? UNKNOWN : value + unit;
+    }
+}

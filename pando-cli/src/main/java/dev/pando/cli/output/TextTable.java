@@ -1,0 +1,48 @@
+package dev.pando.cli.output;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Columns as wide as their widest cell, two spaces between them. */
+public final class TextTable {
+    private final List<List<String>> rows = new ArrayList<>();
+
+    public TextTable(List<String> header) {
+        rows.add(List.copyOf(header));
+    }
+
+    /** @param cells as many as the header has */
+    public void row(List<String> cells) {
+        if (cells.size() != rows.get(0).size()) {
+            throw new IllegalArgumentException("A row has " + rows.get(0).size() + " cells, not " + cells.size() + ".");
+        }
+        rows.add(List.copyOf(cells));
+    }
+
+    @Override
+    public String toString() {
+        StringBuilder text = new StringBuilder();
+        for (List<String> row : rows) {
+            StringBuilder line = new StringBuilder();
+            for (int column = 0; column < row.size(); column++) {
+                String cell = row.get(column);
+                line.append(cell).append(" ".repeat(width(column) - Colours.width(cell) + 2));
+            }
+            text.append(line.toString().stripTrailing()).append(System.lineSeparator());
+        }
+        return text.toString();
+    }
+
+    /** A number as people read it. */
+    public static String number(long value) {
+        return String.format(Locale.ROOT, "%,d", value);
+    }
+
+    private int width(int column) {
+        return rows.stream()
+                .mapToInt(row -> Colours.width(row.get(column)))
+                .max()
+                .orElse(0);
+    }
+}

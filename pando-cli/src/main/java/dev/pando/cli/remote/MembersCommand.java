@@ -1,0 +1,49 @@
+package dev.pando.cli.remote;
+
+import dev.pando.Members;
+import dev.pando.PandoClient;
+import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.output.MembersReport;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ExitCode;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "members",
+        description = {
+            "Lists who belongs to the cluster, how they are doing, and who leads.",
+            "With --json: one object with clusterId, term, leader, rosterIndex (the entry that says who belongs), and"
+                    + " members with id, address, role, state and lag (entries behind the leader); what is not known is"
+                    + " null."
+        })
+public final class MembersCommand implements Callable<Integer> {
+    private final CliContext environment;
+
+    @Mixin
+    private ClientOptions client = new ClientOptions();
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    private boolean json;
+
+    public MembersCommand(CliContext environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        try (PandoClient connected = client.connect(environment.library())) {
+            Members members = connected.members();
+            if (json) {
+                environment.out().println(Json.line(MembersReport.json(members)));
+            } else {
+                environment.out().print(MembersReport.text(members));
+            }
+        }
+        environment.out().flush();
+        return ExitCode.OK.code();
+    }
+}

@@ -1,0 +1,107 @@
+package dev.pando.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.cli.lab.process.LoopbackCertificates;
+import dev.pando.cli.options.TlsFileOptions;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.transport.TlsOptions;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members that the program runs, over HTTP. */
+@Timeout(120)
+final class HttpServerOptionsTest {
+    private static final String TOKEN = "0123456789abcdef";
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path folder;
+
+    @Test
+    void aMemberWithAMapServesItToWhoHasTheToken() throws Exception {
+        Path token = Files.writeString(folder.resolve("token"), TOKEN + "\n");
+        try (MemberInProcess seed = MemberInProcess.run(
+                "start", folder.resolve("1"), "--map", "m", "--http", ":0", "--http-token-file", token.toString())) {
+            assertThat(send(seed, "PUT", "map/a", "1", TOKEN).statusCode()).isEqualTo(200);
+            assertThat(send(seed, "GET", "map/a", "", TOKEN).body()).isEqualTo("1");
+            assertThat(send(seed, "GET", "map/a", "", "another").statusCode()).isEqualTo(401);
+        }
+    }
+
+    /** With the same files as the member itself. */
+    @Test
+    void aMemberThatSpeaksTlsDoesSoOverHttpToo() throws Exception {
+        TlsOptions files = LoopbackCertificates.in(folder);
+        List<String> arguments = new ArrayList<>(List.of("--http", ":0"));
+        arguments.addAll(TlsFileOptions.asArguments(files));
+        try (MemberInProcess seed =
+                MemberInProcess.run("start", folder.resolve("1"), arguments.toArray(String[]::new))) {
+            assertThat(seed.http()).startsWith("https://");
+            assertThatThrownBy(() -> send(seed, "GET", "status", "", ""))
+                    .as("whom nobody has told of the authority")
+                    .isInstanceOf(SSLException.class);
+        }
+    }
+
+    @Test
+    void whatAMemberMeasuresIsThereForPrometheus() throws Exception {
+        try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"), "--http", ":0")) {
+            assertThat(send(seed, "GET", "metrics", "", "").body().lines())
+                    .anyMatch(line -> line.startsWith("pando_leading{") && line.endsWith(" 1.0"));
+        }
+    }
+
+    /** The one that is asked stops, and still answers. */
+    @Test
+    void aMemberLeavesWhenItIsRemovedThroughItself() throws Exception {
+        try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"));
+                MemberInProcess second =
+                        MemberInProcess.run("join", folder.resolve("2"), "--via", seed.address(), "--http", ":0")) {
+            JsonNode status = Json.parse(send(second, "GET", "status", "", "").body());
+            HttpResponse<String> left =
+                    send(second, "DELETE", "members/" + status.path("self").asText(), "", "");
+
+            assertThat(left.statusCode()).as(left.body()).isEqualTo(204);
+            assertThat(second.exitCode()).isZero();
+        }
+    }
+
+    @Test
+    void mistakesAreFoundBeforeTheMemberStarts() {
+        FakeCluster cluster = new FakeCluster();
+        Cli cli = new Cli(cluster);
+
+        assertThat(cli.run("start", "--listen", ":1", "--data", "/d", "--http-token-file", "/t"))
+                .isEqualTo(ExitCode.USAGE.code());
+        assertThat(cli.err()).contains("--http-token-file is for a member with --http");
+        assertThat(cli.run("start", "--listen", ":1", "--data", "/d", "--http", ":0", "--http-token-file", "/none"))
+                .isEqualTo(ExitCode.USAGE.code());
+        assertThat(cli.err()).contains("the token can't be read from /none");
+        assertThat(cluster.calls).isEmpty();
+    }
+
+    private static HttpResponse<String> send(
+            MemberInProcess member, String method, String path, String body, String token) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(member.http()).resolve("/" + path))
+                .method(method, BodyPublishers.ofString(body))
+                .header("Authorization", "Bearer " + token)
+                .build();
+        return HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
+    }
+}

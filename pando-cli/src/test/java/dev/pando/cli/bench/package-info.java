@@ -1,4 +1,0 @@
-@NullMarked
-package dev.pando.cli.bench;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.pando.cli.chaos.relay;
-
-import org.jspecify.annotations.NullMarked;

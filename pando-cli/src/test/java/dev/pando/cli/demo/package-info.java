@@ -1,4 +1,0 @@
-@NullMarked
-package dev.pando.cli.demo;
-
-import org.jspecify.annotations.NullMarked;

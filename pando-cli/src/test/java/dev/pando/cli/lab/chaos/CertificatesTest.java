@@ -1,0 +1,57 @@
+package dev.pando.cli.lab.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.cli.lab.process.KeytoolAuthority.Issued;
+import dev.pando.transport.TlsOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** With words for certificates: one is trusted by whoever has the word of its authority. */
+final class CertificatesTest {
+    private final AtomicInteger authorities = new AtomicInteger();
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path folder;
+
+    private Certificates.Generation next(Path own) {
+        String name = "<" + authorities.incrementAndGet() + ">";
+        return new Certificates.Generation(name, new Issued(name, "member's key"), new Issued(name, "client's key"));
+    }
+
+    private static boolean trusts(TlsOptions one, TlsOptions other) throws IOException {
+        return Files.readString(one.authorities()).contains(Files.readString(other.certificate()));
+    }
+
+    private static void assertThatAllTrustEachOther(List<TlsOptions> all) throws IOException {
+        for (TlsOptions one : all) {
+            for (TlsOptions other : all) {
+                assertThat(trusts(one, other)).as("%s of %s", one, other).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void allTrustEachOtherAtEachStepOfReplacingTheAuthority() throws Exception {
+        Certificates certificates = new Certificates(folder, this::next);
+        List<TlsOptions> all = List.of(certificates.ofClients(), certificates.ofMember(1), certificates.ofMember(2));
+        AtomicInteger steps = new AtomicInteger();
+        certificates.replaceAuthority(() -> {
+            steps.incrementAndGet();
+            assertThatAllTrustEachOther(all);
+        });
+        assertThat(steps).hasValue(9);
+        for (TlsOptions one : all) {
+            assertThat(one.authorities()).hasContent("<2>");
+        }
+        assertThat(certificates.ofMember(3).certificate())
+                .as("of who comes later")
+                .hasContent("<2>");
+    }
+}

@@ -1,0 +1,172 @@
+package dev.pando.cli.lab.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.cli.Cli;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.PandoFacade;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Real processes and real harm, for some seconds. */
+@Timeout(180)
+final class ChaosCommandTest {
+    private final Cli cli = new Cli(PandoFacade.PANDO);
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path folder;
+
+    @Test
+    @Tag("slow")
+    void whatClientsAreAnsweredWhileMembersAreKilledAndGetOtherCertificatesIsLinearizable() throws Exception {
+        Path history = folder.resolve("history");
+        int exitCode = cli.run(
+                "chaos",
+                "--minutes",
+                "0.1",
+                "--seed",
+                "7", // the authority comes first
+                "--network",
+                "relay",
+                "--faults",
+                "kill,pause,authority",
+                "--tls",
+                "--json",
+                "--history",
+                history.toString());
+
+        assertThat(exitCode).as(cli.err()).isZero();
+        JsonNode result = Json.parse(cli.out());
+        assertThat(result.path("network").asText()).isEqualTo("loopback, with a relay before each member, with TLS");
+        assertThat(result.path("faults").path("authority").asInt()).isPositive();
+        assertSound(result);
+        assertThat(Files.readAllLines(history))
+                .hasSize(result.path("operations").asInt());
+    }
+
+    /** Each on a network and a disk of its own where this machine and this user can make them. */
+    @Test
+    @Tag("slow")
+    void membersComeAndGoAndAreCutOffAndLackRoomWhereThatIsPossible() {
+        int exitCode = cli.run(
+                "chaos",
+                "--minutes",
+                "0.1",
+                "--seed",
+                "11", // a full disk comes first
+                "--election-timeout",
+                "500ms",
+                "--faults",
+                "partition,membership,replace,full-disk,clock-jump",
+                "--json");
+
+        assertThat(exitCode).as(cli.err()).isZero();
+        JsonNode result = Json.parse(cli.out());
+        assertSound(result);
+        assertThat(result.path("faults").path("full-disk").asInt() > 0)
+                .isEqualTo(result.path("network").asText().startsWith("network namespaces"));
+    }
+
+    @Test
+    @Tag("slow")
+    void relaysCutMembersOffWhereNamespacesCanNot() {
+        int exitCode = cli.run(
+                "chaos",
+                "--minutes",
+                "0.1",
+                "--seed",
+                "5",
+                "--network",
+                "relay",
+                "--faults",
+                "partition,slow",
+                "--json");
+
+        assertThat(exitCode).as(cli.err()).isZero();
+        JsonNode result = Json.parse(cli.out());
+        assertThat(result.path("network").asText()).isEqualTo("loopback, with a relay before each member");
+        assertSound(result);
+    }
+
+    @Test
+    @Tag("slow")
+    void whatClientsAppendWhileMembersAreKilledIsReadByAllInOrderAndOnce() throws Exception {
+        Path history = folder.resolve("history");
+        int exitCode = cli.run(
+                "chaos",
+                "--workload=log",
+                "--minutes=0.1",
+                "--election-timeout=500ms",
+                "--network=relay",
+                "--faults=kill",
+                "--json",
+                "--history=" + history);
+
+        assertThat(exitCode).as(cli.err()).isZero();
+        JsonNode result = Json.parse(cli.out());
+        assertSound(result);
+        assertThat(result.path("faults").path("kill").asInt()).isPositive();
+        assertThat(Files.readAllLines(history))
+                .map(line -> Json.parse(line).path("op").asText())
+                .hasSize(result.path("operations").asInt())
+                .containsOnly("append");
+    }
+
+    private static void assertSound(JsonNode result) {
+        assertThat(result.path("violations").asInt(-1)).isZero();
+        assertThat(result.path("members").asInt()).isEqualTo(3);
+        assertThat(result.path("operations").asInt())
+                .isEqualTo(result.path("ok").asInt()
+                        + result.path("failed").asInt()
+                        + result.path("unknown").asInt())
+                .isPositive();
+        assertThat(result.path("availability").isNumber()).isTrue();
+        assertThat(result.path("seconds").asDouble()).isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--minutes 0         | --minutes is 0.05 to 1440, not 0",
+                "--minutes 2000      | --minutes is 0.05 to 1440, not 2000",
+                "--minutes x         | 'x' is not a number such as 30 or 2.5",
+                "--members 2         | --members is 3 to 5, not 2",
+                "--members 6         | --members is 3 to 5, not 6",
+                "--clients 0         | --clients is 1 to 100, not 0",
+                "--workload queue    | --workload is map or log, not 'queue'",
+                "--workload log --minutes 60 | --workload log keeps all appends, 1000000 at most, not 1080000",
+                "--workload log --reads local | --reads is for --workload map",
+                "--keys 0            | --keys is 1 to 10000, not 0",
+                "--operations-per-second 5 | --operations-per-second is 20 to 10000, not 5",
+                "--faults kill,boom  | there is no fault 'boom'; there are kill, pause, restart, membership, replace, partition, slow, full-disk, clock-jump, authority",
+                "--reads eventual    | 'eventual' is none of linearizable, lease and local",
+                "--election-timeout 1ms | An election timeout is 50 ms to 1 min, not 1 ms",
+                "--network pigeons   | --network is namespaces, relay or auto, not 'pigeons'"
+            })
+    void whatMakesNoSenseIsRefusedBeforeAnythingStarts(String options, String message) {
+        List<String> arguments = new ArrayList<>(List.of("chaos"));
+        arguments.addAll(List.of(options.split(" ")));
+
+        assertThat(cli.run(arguments.toArray(String[]::new))).isEqualTo(2);
+        assertThat(cli.err()).contains(message);
+    }
+
+    @Test
+    void aHistoryThatCanNotBeWrittenIsSaidBeforeAnythingStarts() {
+        String nowhere = folder.resolve("no/such/folder").toString();
+
+        assertThat(cli.run("chaos", "--network", "relay", "--history", nowhere)).isEqualTo(1);
+        assertThat(cli.err()).contains("--history " + nowhere + ": there is no such folder");
+    }
+}

@@ -1,0 +1,47 @@
+package dev.pando.cli.lab.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.cli.lab.process.Await;
+import dev.pando.cli.lab.process.Cluster;
+import dev.pando.cli.lab.process.MemberProcess;
+import dev.pando.cli.lab.process.ProgramCommand;
+import dev.pando.cli.support.PandoFacade;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two members as processes, whom relays part. */
+@Timeout(120)
+final class ProxyNetworkTest {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    @Test
+    void aLeaderThatNobodyHearsLeadsNoMoreUntilItIsHeardAgain(@TempDir Path folder) throws Exception {
+        try (ProxyNetwork network = new ProxyNetwork(ProgramCommand.ofThisProcess(), new Random(1), false);
+                Cluster cluster =
+                        new Cluster(folder, network, List.of("--election-timeout", "200ms"), PandoFacade.PANDO)) {
+            cluster.grow(2);
+            MemberProcess leader = cluster.leader().member();
+            MemberProcess other = cluster.members().stream()
+                    .filter(member -> member != leader)
+                    .findFirst()
+                    .orElseThrow();
+
+            network.cut(other, leader); // the leader is heard, and hears nothing
+            Await.until(() -> "nobody leads", LIMIT, () -> cluster.status().isEmpty());
+
+            network.heal();
+            assertThat(cluster.leader().term()).isPositive();
+
+            network.cut(leader, other);
+            Await.until(() -> "nobody leads", LIMIT, () -> cluster.status().isEmpty());
+            network.heal();
+            assertThat(cluster.leader().term()).isPositive();
+        }
+    }
+}

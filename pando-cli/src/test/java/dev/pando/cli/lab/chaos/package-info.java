@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.cli.lab.chaos;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,42 @@
+package dev.pando.cli.lab.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+final class OwnUsageTest {
+    private static final int BYTES = 64 << 20;
+
+    private volatile byte[] allocated = {};
+
+    @Test
+    void whatAThreadHasAllocatedCountsAfterItHasEnded() throws InterruptedException {
+        OwnUsage own = new OwnUsage();
+        Usage before = own.now(List.of());
+        CountDownLatch isAllocated = new CountDownLatch(1);
+        CountDownLatch isSeen = new CountDownLatch(1);
+        Thread thread = new Thread(() -> {
+            allocated = new byte[BYTES];
+            isAllocated.countDown();
+            try {
+                isSeen.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        thread.start();
+        isAllocated.await();
+        own.now(List.of());
+        isSeen.countDown();
+        thread.join();
+        Usage after = own.now(List.of()).since(before);
+        assertThat(allocated).hasSize(BYTES);
+        assertThat(after.allocatedBytes()).isGreaterThanOrEqualTo(BYTES);
+        assertThat(after.cpuNs()).isPositive();
+        assertThat(after.syncs()).isZero();
+    }
+}

@@ -1,0 +1,145 @@
+package dev.pando.runtime.local;
+
+import dev.pando.Appended;
+import dev.pando.ClientSession;
+import dev.pando.Consistency;
+import dev.pando.EntryTooLargeException;
+import dev.pando.Machine;
+import dev.pando.MachineType;
+import dev.pando.RaftException;
+import dev.pando.runtime.node.ProxiedAppend;
+import dev.pando.runtime.session.CommandOutcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Somebody's session, as a member in this process serves it. */
+final class LocalClientSession implements ClientSession {
+    private static final Pattern ID = Pattern.compile("([0-9a-f]{16})-([1-9][0-9]{0,17})");
+
+    private final LocalMember member;
+    private final long session;
+    private final long opened;
+
+    /** @param opened the index of the entry that opened it */
+    LocalClientSession(LocalMember member, long session, long opened) {
+        this.member = member;
+        this.session = session;
+        this.opened = opened;
+    }
+
+    static LocalClientSession parse(LocalMember member, String id) {
+        Matcher matcher = ID.matcher(id);
+        if (!matcher.matches()) {
+            throw new IllegalArgumentException("'" + (id.length() > 50 ? id.substring(0, 50) + "…" : id)
+                    + "' is no session: those are 16 hexadecimal digits, a dash and a number, as they were"
+                    + " given when they were opened.");
+        }
+        return new LocalClientSession(
+                member, Long.parseUnsignedLong(matcher.group(1), 16), Long.parseLong(matcher.group(2)));
+    }
+
+    @Override
+    public String id() {
+        return "%016x-%d".formatted(session, opened);
+    }
+
+    @Override
+    public CompletableFuture<Void> renew() {
+        return member.relay(new ProxiedAppend(session, opened, 0, 0, List.of())).thenApply(nothing -> null);
+    }
+
+    @Override
+    public CompletableFuture<List<Appended>> append(long firstNumber, List<byte[]> payloads) {
+        checkNumber(firstNumber);
+        if (payloads.isEmpty() || payloads.size() > REMEMBERED) {
+            throw new IllegalArgumentException(
+                    "1 to " + REMEMBERED + " payloads are appended at once in a session, not " + payloads.size() + ".");
+        }
+        return member.relay(new ProxiedAppend(session, opened, firstNumber, 0, List.copyOf(payloads)))
+                .thenApply(
+                        outcomes -> outcomes.stream().map(Appended.class::cast).toList());
+    }
+
+    private static void checkNumber(long number) {
+        if (number < 1) {
+            throw new IllegalArgumentException("Numbers begin with 1, not with " + number + ".");
+        }
+    }
+
+    @Override
+    public <C, R> Machine<C, R> machine(MachineType<C, R> type, long firstNumber) {
+        checkNumber(firstNumber);
+        return new Numbered<>(member.machine(type), new AtomicLong(firstNumber));
+    }
+
+    /** A machine of the member, whose commands have this session's numbers. */
+    private final class Numbered<C, R> implements Machine<C, R> {
+        private final Machine<C, R> machine;
+        private final AtomicLong next;
+
+        private Numbered(Machine<C, R> machine, AtomicLong next) {
+            this.machine = machine;
+            this.next = next;
+        }
+
+        @Override
+        public MachineType<C, R> type() {
+            return machine.type();
+        }
+
+        @Override
+        public R submit(C command) {
+            return join(submitAsync(command));
+        }
+
+        /** The session sees to the time limit itself. */
+        @Override
+        public R submit(C command, Duration timeout) {
+            return submit(command);
+        }
+
+        private static <T> T join(CompletableFuture<T> future) {
+            try {
+                return future.join();
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof RaftException cause ? cause : e;
+            }
+        }
+
+        @Override
+        public CompletableFuture<R> submitAsync(C command) {
+            byte[] encoded = type().commands().encode(command);
+            EntryTooLargeException tooLarge = member.refusalOf(encoded.length);
+            if (tooLarge != null) {
+                return CompletableFuture.failedFuture(tooLarge); // and its number goes to the next command
+            }
+            Function<List<Object>, R> result =
+                    outcomes -> CommandOutcome.decode((byte[]) outcomes.get(0), type().results())
+                            .get();
+            return member.relay(
+                            new ProxiedAppend(session, opened, next.getAndIncrement(), type().id(), List.of(encoded)))
+                    .thenApply(result);
+        }
+
+        @Override
+        public R read(C query) {
+            return machine.read(query);
+        }
+
+        @Override
+        public R read(C query, Consistency consistency) {
+            return machine.read(query, consistency);
+        }
+
+        @Override
+        public CompletableFuture<R> readAsync(C query, Consistency consistency) {
+            return machine.readAsync(query, consistency);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.pando.runtime.metrics;
+
+import dev.pando.Vitals;
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.EventLoop;
+import dev.pando.storage.LogStore;
+import dev.pando.storage.SnapshotStore;
+import dev.pando.transport.Transport;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What a node measures of itself. The node's loop counts, and the writer's what concerns writes; any thread reads. Nobody else
+ * than these writes, so that counting takes no more than an addition.
+ */
+public final class NodeMetrics {
+    private final EventLoop node;
+    private final LogStore store;
+    private final Transport transport;
+    private final long startNanos;
+    private final LatencyHistogram commits;
+    private final LatencyHistogram writes;
+
+    private final AtomicLong appends = new AtomicLong();
+    private final AtomicLong appendedBytes = new AtomicLong();
+    private final AtomicLong elections = new AtomicLong();
+    private final AtomicLong leaders = new AtomicLong();
+    private final AtomicLong snapshotsTaken = new AtomicLong();
+    private final AtomicLong snapshotsReceived = new AtomicLong();
+    private final AtomicLong scrubbedBytes = new AtomicLong();
+    private final AtomicLong repairs = new AtomicLong();
+
+    NodeMetrics(EventLoop node, LogStore store, Transport transport) {
+        this.node = node;
+        this.store = store;
+        this.transport = transport;
+        this.startNanos = node.nanoTime();
+        this.commits = new LatencyHistogram(startNanos);
+        this.writes = new LatencyHistogram(startNanos);
+    }
+
+    /** Called by any thread. */
+    long uptimeMs() {
+        return (node.nanoTime() - startNanos) / 1_000_000;
+    }
+
+    /** Of entries that this leader appends. The node's loop records. */
+    LatencyHistogram commits() {
+        return commits;
+    }
+
+    /** Of writes to the log, with their syncs. The writer's loop records. */
+    LatencyHistogram writes() {
+        return writes;
+    }
+
+    public void applied(List<LogEntry> entries) {
+        long count = 0;
+        long bytes = 0;
+        for (EntryRun run : Entries.runsOf(entries)) {
+            if (run.first().kind() == EntryKind.DATA) {
+                count += run.size();
+                bytes += run.bytes();
+            }
+        }
+        add(appends, count);
+        add(appendedBytes, bytes);
+    }
+
+    void campaigned() {
+        add(elections, 1);
+    }
+
+    void sawLeader() {
+        add(leaders, 1);
+    }
+
+    void tookSnapshot() {
+        add(snapshotsTaken, 1);
+    }
+
+    void receivedSnapshot() {
+        add(snapshotsReceived, 1);
+    }
+
+    public void scrubbed(long bytes) {
+        add(scrubbedBytes, bytes);
+    }
+
+    void mended() {
+        add(repairs, 1);
+    }
+
+    private static void add(AtomicLong count, long more) {
+        count.lazySet(count.get() + more);
+    }
+
+    /** As of now. Called by any thread. */
+    public Vitals vitals(Vitals.Waiting waiting) {
+        long now = node.nanoTime();
+        SnapshotStore.Snapshot snapshot = store.snapshots().current();
+        Transport.Traffic traffic = transport.traffic();
+        return new Vitals(
+                (now - startNanos) / 1_000_000,
+                new Vitals.Storage(
+                        store.baseIndex() + 1,
+                        store.lastIndex(),
+                        store.logBytes(),
+                        snapshot == null ? 0 : snapshot.point().index(),
+                        snapshot == null ? 0 : snapshot.fileBytes(),
+                        snapshotsTaken.get(),
+                        snapshotsReceived.get(),
+                        scrubbedBytes.get(),
+                        repairs.get()),
+                new Vitals.Appends(appends.get(), appendedBytes.get(), commits.read(now)),
+                new Vitals.Writes(store.counts().bytes(), writes.read(now)),
+                new Vitals.Elections(elections.get(), leaders.get()),
+                new Vitals.Network(traffic.connections(), traffic.sentBytes(), traffic.receivedBytes()),
+                waiting);
+    }
+}

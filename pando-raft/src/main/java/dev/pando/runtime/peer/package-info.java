@@ -1,0 +1,5 @@
+/** Connections between members. */
+@NullMarked
+package dev.pando.runtime.peer;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,65 @@
+package dev.pando.status;
+
+import java.lang.reflect.RecordComponent;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The numbers of a record, and of the records in it, by their names: {@code writes.sync.p99Micros}. So versions understand each
+ * other that measure different things: a name that the reader does not know is left out, and what has not been said is -1.
+ */
+final class StatusMetrics {
+    static final long UNKNOWN = -1;
+
+    private StatusMetrics() {}
+
+    /** @param numbers has nothing but numbers of type long, and such records */
+    static Map<String, Long> of(Record numbers) {
+        Map<String, Long> figures = new LinkedHashMap<>();
+        collect("", numbers, figures);
+        return figures;
+    }
+
+    private static void collect(String prefix, Record numbers, Map<String, Long> figures) {
+        for (RecordComponent component : numbers.getClass().getRecordComponents()) {
+            String name = prefix + component.getName();
+            Object value = read(component, numbers);
+            if (value instanceof Record nested) {
+                collect(name + ".", nested, figures);
+            } else {
+                figures.put(name, (Long) value);
+            }
+        }
+    }
+
+    private static Object read(RecordComponent component, Record numbers) {
+        try {
+            return component.getAccessor().invoke(numbers);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("Not a public record of numbers: " + numbers.getClass(), e);
+        }
+    }
+
+    /** The record that has these figures. */
+    static <T extends Record> T as(Class<T> type, Map<String, Long> figures) {
+        return type.cast(build("", type, figures));
+    }
+
+    private static Object build(String prefix, Class<?> type, Map<String, Long> figures) {
+        RecordComponent[] components = type.getRecordComponents();
+        Class<?>[] types = new Class<?>[components.length];
+        Object[] values = new Object[components.length];
+        for (int i = 0; i < components.length; i++) {
+            String name = prefix + components[i].getName();
+            types[i] = components[i].getType();
+            values[i] = types[i].isRecord()
+                    ? build(name + ".", types[i], figures)
+                    : (Object) figures.getOrDefault(name, UNKNOWN);
+        }
+        try {
+            return type.getConstructor(types).newInstance(values);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("Not a public record of numbers: " + type, e);
+        }
+    }
+}

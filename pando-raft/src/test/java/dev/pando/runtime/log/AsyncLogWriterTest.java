@@ -1,0 +1,215 @@
+package dev.pando.runtime.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.core.Event;
+import dev.pando.core.HardState;
+import dev.pando.core.Ready;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.StoredLog;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Proposal;
+import dev.pando.runtime.ManualLoop;
+import dev.pando.runtime.metrics.EventRecorder;
+import dev.pando.runtime.metrics.LatencyHistogram;
+import dev.pando.runtime.metrics.WriteLatencyTracker;
+import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.LiveRepair;
+import dev.pando.storage.LogStore;
+import dev.pando.storage.Scrub;
+import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.StorageFullException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What a disk without room is asked for, and when. */
+final class AsyncLogWriterTest {
+    private static final int ENTRY_BYTES = 100;
+    private static final long SECOND = 1_000_000_000;
+
+    private final ManualLoop loop = new ManualLoop();
+    private final SmallStore store = new SmallStore();
+    private final List<Event> persisted = new ArrayList<>();
+    private final AsyncLogWriter writer = new AsyncLogWriter(
+            loop,
+            loop,
+            store,
+            10 * ENTRY_BYTES,
+            new WriteLatencyTracker(loop, new LatencyHistogram(0), EventRecorder.NONE),
+            persists -> {},
+            persisted::add,
+            message -> {},
+            failure -> {
+                throw new AssertionError(failure);
+            });
+
+    /** Has room for so many entries. */
+    private static final class SmallStore implements LogStore {
+        private int room;
+        private int settled;
+        private final List<List<Ready.Persist>> writes = new ArrayList<>();
+
+        @Override
+        public void settle() {
+            settled++;
+        }
+
+        @Override
+        public void write(List<Ready.Persist> batch) throws IOException {
+            int entries = entries(batch);
+            if (entries > room) {
+                throw new StorageFullException(Path.of("log"), entries, new IOException("no space left"));
+            }
+            room -= entries;
+            writes.add(batch);
+        }
+
+        private static int entries(List<Ready.Persist> batch) {
+            return batch.stream().mapToInt(persist -> persist.entries().size()).sum();
+        }
+
+        /** How many entries each write had since it was asked last. */
+        List<Integer> written() {
+            List<Integer> counts = writes.stream().map(SmallStore::entries).toList();
+            writes.clear();
+            return counts;
+        }
+
+        @Override
+        public HardState recoveredHardState() {
+            return HardState.INITIAL;
+        }
+
+        @Override
+        public StoredLog recoveredLog() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long compact(long upTo) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long beginAfterSnapshot() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Scrub scrub() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public LiveRepair repair(CorruptLogException damage) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public SnapshotStore snapshots() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<LogEntry> read(long from, long to, int maxBytes) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long lastIndex() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long baseIndex() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public long logBytes() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Counts counts() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private static LogEntry entry(long index, long term) {
+        return LogEntry.encode(0, index, term, 0, Proposal.data(new byte[ENTRY_BYTES - LogEntry.HEADER_BYTES]));
+    }
+
+    private void submit(long from, long to) {
+        for (long index = from; index <= to; index++) {
+            writer.submit(new Ready.Persist(null, 0, List.of(entry(index, 1)), 0), List.of());
+        }
+    }
+
+    /** Lets time pass, with a tick now and then. */
+    private void runUntil(long nanos) {
+        while (loop.nanoTime() < nanos) {
+            writer.tick();
+            loop.runUntil(Math.min(nanos, loop.nanoTime() + SECOND / 20));
+        }
+    }
+
+    @Test
+    void whatRoomThereIsIsUsedAtOnceInGrowingPieces() {
+        submit(1, 41);
+        runUntil(SECOND / 10);
+        assertThat(writer.lackOfRoom()).isNotNull();
+        store.room = 20;
+        runUntil(SECOND);
+        assertThat(store.written()).containsExactly(1, 1, 2, 4, 8, 1, 1, 2);
+        assertThat(writer.lackOfRoom()).isNotNull();
+
+        store.room = 1_000;
+        runUntil(20 * SECOND);
+        assertThat(store.written()).containsExactly(1, 1, 2, 4, 8, 5);
+        assertThat(writer.lackOfRoom()).isNull();
+    }
+
+    @Test
+    void aSnapshotWaitsForNothingThatItTakesThePlaceOf() {
+        HardState vote = new HardState(2, null);
+        submit(1, 20);
+        writer.submit(new Ready.Persist(vote, 5, List.of(entry(5, 2)), 0), List.of());
+        runUntil(SECOND / 10);
+        assertThat(writer.isFarBehind()).isTrue();
+        assertThat(store.writes).containsExactly(List.of(new Ready.Persist(vote, 0, List.of(), 0)));
+        store.writes.clear();
+
+        HardState later = new HardState(3, null);
+        SnapshotPoint point = new SnapshotPoint(100, 2, 0, StoredLog.ConfigurationAt.NONE, List.of());
+        Ready.Persist restart = new Ready.Persist(null, point, 0, List.of(entry(101, 3)), 100);
+        writer.submit(new Ready.Persist(later, 0, List.of(), 0), List.of());
+        writer.submit(restart, List.of());
+        assertThat(writer.isFarBehind()).isFalse();
+        store.room = 1;
+        persisted.clear();
+        runUntil(10 * SECOND);
+        assertThat(store.writes).containsExactly(List.of(new Ready.Persist(later, 0, List.of(), 0)), List.of(restart));
+        assertThat(persisted).contains(new Event.Persisted(later, 101, 3));
+        assertThat(writer.lackOfRoom()).isNull();
+    }
+
+    /** Somebody else may fill the disk before more is written. */
+    @Test
+    void theStoreIsToldOnceWhenNothingComesAnyMore() {
+        store.room = 1_000;
+        for (int i = 0; i < 3; i++) {
+            submit(1 + 5 * i, 5 + 5 * i);
+            runUntil((10 * i + 1) * SECOND);
+            assertThat(store.settled).isEqualTo(i);
+            runUntil((10 * i + 10) * SECOND);
+            assertThat(store.settled).isEqualTo(i + 1);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package dev.pando.runtime.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.core.membership.Change;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Reconfiguration;
+import dev.pando.core.membership.Server;
+import dev.pando.transport.Hello;
+import dev.pando.transport.Packet;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Who may say what, for every kind of packet that there is. */
+final class RemotePrincipalTest {
+    private static final MemberId MEMBER = new MemberId(1, 2);
+
+    private static Hello hello(@Nullable MemberId sender, int maxEntryBytes) {
+        return new Hello(1, 1, new ClusterId(3, 4), sender, null, maxEntryBytes, 0, 5);
+    }
+
+    /** With zeros, nulls and this flag in it. */
+    private static Packet packet(Class<?> kind, boolean flag) throws ReflectiveOperationException {
+        RecordComponent[] components = kind.getRecordComponents();
+        Class<?>[] types =
+                Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+        Object[] values = Arrays.stream(types).map(type -> blank(type, flag)).toArray();
+        Constructor<?> constructor = kind.getDeclaredConstructor(types);
+        return (Packet) constructor.newInstance(values);
+    }
+
+    private static @Nullable Object blank(Class<?> type, boolean flag) {
+        if (type == boolean.class) {
+            return flag;
+        }
+        if (type == Reconfiguration.class) {
+            return Reconfiguration.of();
+        }
+        return type == int.class ? (Object) 0 : type == long.class ? 0L : null;
+    }
+
+    private static List<String> sayable(RemotePrincipal caller, boolean flag) throws ReflectiveOperationException {
+        List<String> names = new ArrayList<>();
+        for (Class<?> kind : Packet.class.getPermittedSubclasses()) {
+            if (caller.maySay(packet(kind, flag))) {
+                names.add(kind.getSimpleName());
+            }
+        }
+        return names;
+    }
+
+    @Test
+    void aClientSaysNothingInTheNameOfMembers() throws ReflectiveOperationException {
+        RemotePrincipal client = RemotePrincipal.of(Hello.client(ClusterId.UNKNOWN));
+        assertThat(client).isEqualTo(RemotePrincipal.CLIENT);
+        assertThat(sayable(client, false))
+                .containsExactlyInAnyOrder(
+                        "Append",
+                        "OpenSession",
+                        "Tail",
+                        "TailCredit",
+                        "TailCancel",
+                        "Query",
+                        "Leave",
+                        "ReadIndex",
+                        "Reconfigure",
+                        "Transfer",
+                        "Status");
+        assertThat(sayable(client, true)).doesNotContain("Append", "OpenSession");
+        assertThat(client.maySay(new Packet.OpenSession(1, 2, MEMBER, 0, false)))
+                .isFalse();
+        Server server = new Server(MEMBER, "nowhere:1");
+        for (Change addition : List.of(new Change.AddLearner(server), new Change.AddReplica(server))) {
+            assertThat(client.maySay(new Packet.Reconfigure(1, Reconfiguration.of(addition), false)))
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void whoIsNoMemberYetAsksToBecomeOneOrForWhatItHasLost() throws ReflectiveOperationException {
+        assertThat(sayable(RemotePrincipal.of(hello(null, 1)), false))
+                .containsExactlyInAnyOrder("Join", "ReadStored", "TermQuery", "SnapshotQuery", "SnapshotRead");
+    }
+
+    @Test
+    void aMemberSpeaksForItselfAndForwardsWhatClientsAsk() throws ReflectiveOperationException {
+        RemotePrincipal member = RemotePrincipal.of(hello(MEMBER, 1));
+        assertThat(member.member()).isEqualTo(MEMBER);
+        assertThat(sayable(member, true))
+                .containsExactlyInAnyOrder(
+                        "Raft",
+                        "Append",
+                        "OpenSession",
+                        "Join",
+                        "SnapshotQuery",
+                        "SnapshotOffer",
+                        "SnapshotRead",
+                        "SnapshotPiece",
+                        "Refused",
+                        "ReadIndex",
+                        "Reconfigure",
+                        "Transfer",
+                        "Status");
+    }
+}

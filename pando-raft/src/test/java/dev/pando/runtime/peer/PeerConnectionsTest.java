@@ -1,0 +1,231 @@
+package dev.pando.runtime.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
+import dev.pando.internal.EventLoop;
+import dev.pando.runtime.ManualLoop;
+import dev.pando.runtime.env.MemberLogger;
+import dev.pando.transport.Backoff;
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.ConnectionHandler.CloseReason;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Verdict;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** When connections to other members are retried, and which of them are used. */
+final class PeerConnectionsTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final MemberId SELF = new MemberId(1, 0);
+    private static final Server OTHER = new Server(new MemberId(2, 0), "other:1");
+    private static final CloseReason NOBODY = new CloseReason(CloseReason.Kind.UNREACHABLE, "Nobody is there.");
+
+    private static final Verdict.Welcome WELCOME = new Verdict.Welcome(1, new ClusterId(1, 1), OTHER.id(), 0, 7, 0);
+
+    private final ManualLoop loop = new ManualLoop();
+    private final List<Attempt> attempts = new ArrayList<>();
+    private final PeerConnections links = new PeerConnections(new OneOther(), new IncarnationRegistry());
+    private int clusterLevel = 1;
+
+    /** A connection that is being opened, or is open. */
+    private static final class Attempt implements Connection {
+        private final String address;
+        private final ConnectionHandler handler;
+
+        Attempt(String address, ConnectionHandler handler) {
+            this.address = address;
+            this.handler = handler;
+        }
+
+        @Override
+        public boolean send(long group, Packet packet) {
+            return true;
+        }
+
+        @Override
+        public long queuedBytes() {
+            return 0;
+        }
+
+        @Override
+        public String remoteAddress() {
+            return address;
+        }
+
+        @Override
+        public void close() {
+            handler.closed(this, new CloseReason(CloseReason.Kind.CLOSED_HERE, "Closed."));
+        }
+    }
+
+    private final class OneOther implements PeerConnections.Wiring {
+        @Override
+        public EventLoop loop() {
+            return loop;
+        }
+
+        @Override
+        public MemberId self() {
+            return SELF;
+        }
+
+        @Override
+        public long group() {
+            return 0;
+        }
+
+        @Override
+        public Connection connect(MemberId member, String address, ConnectionHandler handler) {
+            Attempt attempt = new Attempt(address, handler);
+            attempts.add(attempt);
+            return attempt;
+        }
+
+        @Override
+        public void received(Connection connection, MemberId from, Packet packet) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void unreachable(MemberId member) {
+            // nothing was sent
+        }
+
+        @Override
+        public void reachable(MemberId member) {
+            // nothing waits for it
+        }
+
+        @Override
+        public void isCopy(String detail) {
+            throw new AssertionError(detail);
+        }
+
+        @Override
+        public int level() {
+            return clusterLevel;
+        }
+
+        @Override
+        public int committedLevel() {
+            return clusterLevel;
+        }
+
+        @Override
+        public List<String> hints() {
+            return List.of("elsewhere:1");
+        }
+
+        @Override
+        public MemberLogger log() {
+            return new MemberLogger(0);
+        }
+
+        @Override
+        public Backoff backoff() {
+            return new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(64), new SplittableRandom(1));
+        }
+    }
+
+    private Attempt last() {
+        return attempts.get(attempts.size() - 1);
+    }
+
+    private List<String> tried() {
+        return attempts.stream().map(attempt -> attempt.address).toList();
+    }
+
+    private void fail(int times) {
+        for (int i = 0; i < times; i++) {
+            int before = attempts.size();
+            last().handler.closed(last(), NOBODY);
+            loop.runUntil(loop.nanoTime() + 100 * SECOND);
+            assertThat(attempts).hasSize(before + 1);
+        }
+    }
+
+    private void itConnects() {
+        links.inboundOpened(OTHER.id(), 7, 1, new Attempt("back", NO_HANDLER));
+    }
+
+    private static final ConnectionHandler NO_HANDLER = new ConnectionHandler() {
+        @Override
+        public void opened(Connection connection, Verdict.Welcome welcome) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void received(Connection connection, long group, Packet packet) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void closed(Connection connection, CloseReason reason) {
+            // nothing was said over it
+        }
+    };
+
+    /** It may lead soon, and then all that others ask of it goes over this connection. */
+    @Test
+    void whoeverConnectsToHereIsTriedAtOnce() {
+        links.connectTo(List.of(OTHER));
+        fail(6);
+        last().handler.closed(last(), NOBODY); // the next attempt is a minute away
+        itConnects();
+        assertThat(tried()).hasSize(8).last().isEqualTo("other:1");
+        last().handler.opened(last(), WELCOME);
+        assertThat(links.isOpen(OTHER.id())).isTrue();
+
+        loop.runUntil(loop.nanoTime() + 200 * SECOND);
+        itConnects();
+        assertThat(attempts).as("it is open").hasSize(8);
+    }
+
+    /** Two that try each other at the same moment would otherwise end each other's attempts. */
+    @Test
+    void anAttemptThatDoesNotComeAboutIsGivenUp() {
+        links.connectTo(List.of(OTHER));
+        fail(1);
+        assertThat(tried()).containsExactly("other:1", "elsewhere:1");
+        itConnects();
+        loop.runUntil(loop.nanoTime() + SECOND / 3);
+        assertThat(attempts).hasSize(2);
+        loop.runUntil(loop.nanoTime() + SECOND / 3);
+        assertThat(tried()).containsExactly("other:1", "elsewhere:1", "other:1");
+
+        itConnects();
+        last().handler.opened(last(), WELCOME);
+        loop.runUntil(loop.nanoTime() + SECOND);
+        assertThat(attempts).hasSize(3);
+        assertThat(links.isOpen(OTHER.id())).isTrue();
+    }
+
+    @Test
+    void aDialledConnectionIsNotUsedIfTheLevelRoseDuringItsHandshake() {
+        links.connectTo(List.of(OTHER));
+        clusterLevel = WELCOME.level() + 1;
+
+        last().handler.opened(last(), WELCOME);
+
+        assertThat(links.isOpen(OTHER.id())).isFalse();
+    }
+
+    @Test
+    void anAcceptedConnectionIsNotUsedIfTheLevelRoseDuringItsHandshake() {
+        Packet packet = new Packet.Status(1, false);
+        clusterLevel = 2;
+
+        links.inboundOpened(OTHER.id(), 7, 1, new Attempt("back", NO_HANDLER));
+        assertThat(links.sendEitherWay(OTHER.id(), packet)).isFalse();
+
+        links.inboundOpened(OTHER.id(), 7, 2, new Attempt("back", NO_HANDLER));
+        assertThat(links.sendEitherWay(OTHER.id(), packet)).isTrue();
+    }
+}

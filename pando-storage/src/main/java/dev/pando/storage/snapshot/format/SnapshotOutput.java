@@ -1,0 +1,124 @@
+package dev.pando.storage.snapshot.format;
+
+import dev.pando.storage.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import java.util.zip.Deflater;
+
+/** Writes a snapshot's file from its start to its end: a chunk at a time, and synced every few MiB. For one thread. */
+public final class SnapshotOutput implements AutoCloseable {
+    /** After a chunk of which deflating saves less than a third, so many are stored as they are: what saves little takes longest. */
+    private static final int NOT_TRIED = 15;
+
+    private final Disk.File file;
+    private final int syncBytes;
+    private final long id;
+    private final CRC32C sum;
+    private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
+
+    /** Content that is no whole chunk yet, behind room for a head. */
+    private final byte[] content = new byte[ChunkFormat.HEAD_BYTES + ChunkFormat.MAX_CONTENT_BYTES];
+
+    private final byte[] deflated = new byte[ChunkFormat.HEAD_BYTES + ChunkFormat.MAX_CONTENT_BYTES];
+    private int filled;
+
+    /** Chunks until deflating is tried again. */
+    private int untilTried;
+
+    private long contentBytes;
+    private int chunks;
+    private long position;
+    private long syncedTo;
+
+    /** @param syncBytes so much may be written without being synced: a sync never has to wait for more */
+    public SnapshotOutput(Disk.File file, SnapshotHeader header, int syncBytes) throws IOException {
+        ByteBuffer encoded = header.encode();
+        this.file = file;
+        this.syncBytes = syncBytes;
+        this.id = header.id();
+        this.sum = ChunkFormat.contentSum(SnapshotHeader.crcIn(encoded));
+        put(encoded);
+    }
+
+    /** Bytes of the file so far. */
+    public long position() {
+        return position;
+    }
+
+    public void write(ByteBuffer source) throws IOException {
+        while (source.hasRemaining()) {
+            int length = Math.min(source.remaining(), ChunkFormat.MAX_CONTENT_BYTES - filled);
+            source.get(content, ChunkFormat.HEAD_BYTES + filled, length);
+            filled += length;
+            if (filled == ChunkFormat.MAX_CONTENT_BYTES) {
+                putChunk();
+            }
+        }
+    }
+
+    /** Writes what is left, and the end mark, and syncs. */
+    public void finish() throws IOException {
+        if (filled > 0) {
+            putChunk();
+        }
+        ByteBuffer end = ByteBuffer.allocate(ChunkFormat.HEAD_BYTES + ChunkFormat.END_BYTES);
+        end.putLong(ChunkFormat.HEAD_BYTES, contentBytes);
+        end.putInt(ChunkFormat.HEAD_BYTES + Long.BYTES, (int) sum.getValue());
+        ChunkFormat.putHead(end, 0, ChunkFormat.END_BYTES, 0, ChunkFormat.END, chunks, id);
+        put(end);
+        file.sync();
+    }
+
+    private void putChunk() throws IOException {
+        sum.update(content, ChunkFormat.HEAD_BYTES, filled);
+        int smaller = deflate();
+        byte[] bytes = smaller > 0 ? deflated : content;
+        int length = smaller > 0 ? smaller : filled;
+        ByteBuffer out = ByteBuffer.wrap(bytes, 0, ChunkFormat.HEAD_BYTES + length);
+        ChunkFormat.putHead(
+                out, 0, length, filled, smaller > 0 ? ChunkFormat.DEFLATED : ChunkFormat.STORED, chunks, id);
+        put(out);
+        chunks = Math.incrementExact(chunks);
+        contentBytes += filled;
+        filled = 0;
+    }
+
+    /** How long the content is deflated; 0 if that saves less than a tenth, or is not tried. */
+    private int deflate() {
+        int limit = filled - (filled + 9) / 10;
+        if (limit <= 0) {
+            return 0;
+        }
+        if (untilTried > 0) {
+            untilTried--;
+            return 0;
+        }
+        deflater.reset();
+        deflater.setInput(content, ChunkFormat.HEAD_BYTES, filled);
+        deflater.finish();
+        int length = 0;
+        while (!deflater.finished() && length < limit) {
+            length += deflater.deflate(deflated, ChunkFormat.HEAD_BYTES + length, limit - length);
+        }
+        boolean isWorthIt = deflater.finished() && length <= filled - filled / 3;
+        untilTried = isWorthIt ? 0 : NOT_TRIED;
+        return deflater.finished() ? length : 0;
+    }
+
+    private void put(ByteBuffer bytes) throws IOException {
+        int length = bytes.remaining();
+        file.write(bytes, position);
+        position += length;
+        if (position - syncedTo >= syncBytes) {
+            file.sync();
+            syncedTo = position;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        deflater.end();
+        file.close();
+    }
+}

@@ -1,0 +1,288 @@
+package dev.pando.storage.wal.format;
+
+import dev.pando.core.HardState;
+import dev.pando.core.membership.MemberId;
+import dev.pando.storage.Disk;
+import dev.pando.storage.LostVoteException;
+import dev.pando.storage.Notices;
+import dev.pando.storage.StorageException;
+import dev.pando.storage.UnknownFormatException;
+import dev.pando.storage.wal.repair.CorruptionScanner;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Term and vote (figure 3.1: currentTerm, votedFor), in a file of their own that nothing which cuts the log can touch.
+ *
+ * <p>Two slots are written in turn, so that a crash while one is written leaves the other. Each slot is kept in two
+ * copies: were there one, a slot that rots after its sync would look just like one that was torn before, the older slot
+ * would be taken, and the member could vote twice in a term. With two, a single damaged block loses nothing. They are synced
+ * one after the other, so that a crash tears one at the most: where both are damaged the newest term and vote may be lost.
+ *
+ * <p>Each time it also says up to where the log is durable then: were that only said in the log, right behind what it is
+ * said of, one damaged block could take both.
+ *
+ * <p>Never takes more room than it has from the start, so a full disk can't keep a member from voting.
+ *
+ * <p>Written by the log writer; not thread-safe.
+ */
+public final class VoteFile implements AutoCloseable {
+    private static final String NAME = "vote";
+    private static final int FORMAT = 1;
+    private static final long MAGIC = 0x50414e444f564f54L; // "PANDOVOT"
+    private static final int BLOCK_BYTES = 4096;
+    private static final int SLOTS = 2;
+    private static final int COPIES = 2;
+    private static final int BLOCKS = SLOTS * COPIES;
+
+    private static final int FORMAT_AT = 8;
+    private static final int CRC_AT = 12;
+    private static final int GROUP_AT = 16;
+    private static final int BLOCK_AT = 24;
+    private static final int VERSION_AT = 32;
+    private static final int TERM_AT = 40;
+    private static final int VOTED_AT = 48;
+    private static final int VOTE_HIGH_AT = 56;
+    private static final int VOTE_LOW_AT = 64;
+    private static final int LOG_SEQUENCE_AT = 72;
+    private static final int LOG_OFFSET_AT = 80;
+
+    private final Disk.File file;
+    private final Path path;
+    private final long group;
+    private Version current;
+
+    /** One state of the file. Versions grow by one with each save. */
+    public record Version(long number, HardState state, LogPosition log) {}
+
+    private VoteFile(Disk.File file, Path path, long group, Version current) {
+        this.file = file;
+        this.path = path;
+        this.group = group;
+        this.current = current;
+    }
+
+    public static Path in(Path directory) {
+        return directory.resolve(NAME);
+    }
+
+    /** Creates the file, complete and durable, and opens it. */
+    public static VoteFile create(Disk disk, Path directory, long group) throws IOException {
+        return create(disk, directory, group, new Version(0, HardState.INITIAL, LogPosition.NONE));
+    }
+
+    /** The same in the place of one that is of no use any more. */
+    public static VoteFile create(Disk disk, Path directory, long group, Version first) throws IOException {
+        Path path = in(directory);
+        Path unfinished = directory.resolve(NAME + ".new");
+        disk.delete(unfinished);
+        try (Disk.File file = disk.create(unfinished)) {
+            ByteBuffer blocks = ByteBuffer.allocate(BLOCKS * BLOCK_BYTES);
+            for (int block = 0; block < BLOCKS; block++) {
+                long number = first.number() + Math.floorMod(block - first.number(), SLOTS);
+                blocks.put(encode(group, block, new Version(number, first.state(), first.log())));
+            }
+            file.write(blocks.flip(), 0);
+            file.sync();
+        }
+        disk.rename(unfinished, path);
+        disk.syncDirectory(directory);
+        return open(disk, path, group, Notices.LOGGED);
+    }
+
+    /**
+     * Reads the newest state. {@link #renew} must be called before anything relies on it.
+     *
+     * @throws LostVoteException if the newest state is lost, or may be
+     * @throws StorageException if it is of a newer format, or another group's
+     */
+    public static VoteFile open(Disk disk, Path path, long group, Notices notices) throws IOException {
+        Disk.File file;
+        try {
+            file = disk.open(path);
+        } catch (NoSuchFileException e) {
+            throw new LostVoteException(path, "the file with term and vote is missing.");
+        }
+        try {
+            return new VoteFile(file, path, group, newest(file, path, group, notices));
+        } catch (IOException | RuntimeException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    private static Version newest(Disk.File file, Path path, long group, Notices notices) throws IOException {
+        Copies found = copies(file, path, group, notices);
+        if (found.damaged() > 0) {
+            notices.warn(
+                    "{} of {} copies of term and vote in {} are damaged: by a crash while they were written, or by the disk."
+                            + " Going on with version {}, term {}.",
+                    found.damaged(),
+                    BLOCKS,
+                    path,
+                    found.newest().number(),
+                    found.newest().state().term());
+        }
+        return found.newest();
+    }
+
+    /** What the file holds: the newest state, and how many of its blocks are damaged. */
+    public record Copies(Version newest, int damaged) {}
+
+    /** @throws LostVoteException if nothing is left of a slot: it may have been the newest */
+    public static Copies copies(Disk.File file, Path path, long group, Notices notices) throws IOException {
+        List<Version> valid = new ArrayList<>();
+        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+        for (int number = 0; number < BLOCKS; number++) {
+            Version version = isRead(file, block.clear(), number, notices) ? decode(block, path, group, number) : null;
+            if (version != null) {
+                valid.add(version);
+            }
+        }
+        Version newest = valid.stream()
+                .max((a, b) -> Long.compare(a.number(), b.number()))
+                .orElseThrow(() -> new LostVoteException(path, "no copy of term and vote is intact."));
+        if (valid.stream().allMatch(version -> (version.number() - newest.number()) % SLOTS == 0)) {
+            throw new LostVoteException(
+                    path, "both copies of one of its two states are damaged, and that may have been the newest.");
+        }
+        return new Copies(newest, BLOCKS - valid.size());
+    }
+
+    /** A block that the disk can't read is damaged like any other. */
+    private static boolean isRead(Disk.File file, ByteBuffer block, int number, Notices notices) {
+        try {
+            return file.read(block, (long) number * BLOCK_BYTES) == BLOCK_BYTES;
+        } catch (IOException e) {
+            notices.warn("The disk can't read copy {} of term and vote: {}", number, e.toString());
+            return false;
+        }
+    }
+
+    public HardState state() {
+        return current.state();
+    }
+
+    public long version() {
+        return current.number();
+    }
+
+    /**
+     * Term and vote are durable before anything is written in their term, so the log is never ahead of them.
+     *
+     * @param term of the newest entry
+     * @param seen the newest version that the log has seen
+     * @throws LostVoteException if the newest version is lost
+     */
+    public void checkKnows(long term, long seen) throws LostVoteException {
+        if (current.state().term() < term || current.number() < seen) {
+            throw new LostVoteException(
+                    path,
+                    "it holds term " + current.state().term() + " (version " + current.number()
+                            + "), but the log was written in term " + term + " (version " + seen
+                            + ") or later: the newest term and vote are lost.");
+        }
+    }
+
+    /** The same for what was read of the newest segment. */
+    public void checkKnows(CorruptionScanner.Result newest) throws LostVoteException {
+        checkKnows(newest.index().end().term(), newest.voteVersion());
+    }
+
+    /** Up to where the log was known to be durable when the file was last written. */
+    public LogPosition log() {
+        return current.log();
+    }
+
+    /**
+     * Writes term and vote once more, and syncs. At a start: what the file says after a failed sync, or after the process
+     * was killed, may never have reached the disk; and a damaged copy is replaced.
+     *
+     * @param log how far the log is durable
+     */
+    public void renew(LogPosition log) throws IOException {
+        write(current.state(), log);
+    }
+
+    /**
+     * Makes a new state durable. Two syncs.
+     *
+     * @param log how far the log is durable
+     */
+    public void save(HardState state, LogPosition log) throws IOException {
+        if (isBehind(state)) {
+            throw new IllegalArgumentException(
+                    "Term and vote must not go back: from " + current.state() + " to " + state);
+        }
+        write(state, log);
+    }
+
+    /** Whether this state would be a step back: a lower term, or another vote in the same term. */
+    public boolean isBehind(HardState state) {
+        HardState now = current.state();
+        return state.term() < now.term()
+                || (state.term() == now.term()
+                        && now.vote() != null
+                        && !now.vote().equals(state.vote()));
+    }
+
+    private void write(HardState state, LogPosition log) throws IOException {
+        Version next = new Version(current.number() + 1, state, log);
+        for (int copy = 0; copy < COPIES; copy++) {
+            int block = copy * SLOTS + (int) (next.number() % SLOTS);
+            file.write(encode(group, block, next), (long) block * BLOCK_BYTES);
+            file.sync();
+        }
+        current = next;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+
+    private static ByteBuffer encode(long group, int block, Version version) {
+        ByteBuffer out = ByteBuffer.allocate(BLOCK_BYTES);
+        out.putLong(0, MAGIC).putInt(FORMAT_AT, FORMAT);
+        out.putLong(GROUP_AT, group).putLong(BLOCK_AT, block);
+        out.putLong(VERSION_AT, version.number())
+                .putLong(TERM_AT, version.state().term());
+        MemberId vote = version.state().vote();
+        if (vote != null) {
+            out.putInt(VOTED_AT, 1).putLong(VOTE_HIGH_AT, vote.high()).putLong(VOTE_LOW_AT, vote.low());
+        }
+        out.putLong(LOG_SEQUENCE_AT, version.log().sequence());
+        out.putLong(LOG_OFFSET_AT, version.log().offset());
+        return out.putInt(CRC_AT, crc(out));
+    }
+
+    private static @Nullable Version decode(ByteBuffer in, Path path, long group, int block) throws StorageException {
+        if (in.getLong(0) != MAGIC || in.getInt(CRC_AT) != crc(in) || in.getLong(BLOCK_AT) != block) {
+            return null;
+        }
+        if (in.getInt(FORMAT_AT) != FORMAT) {
+            throw new UnknownFormatException(path, Integer.toUnsignedString(in.getInt(FORMAT_AT)), FORMAT);
+        }
+        if (in.getLong(GROUP_AT) != group) {
+            throw new StorageException("%s belongs to group %016x, not to group %016x: it was put in the wrong folder."
+                    .formatted(path, in.getLong(GROUP_AT), group));
+        }
+        MemberId vote =
+                in.getInt(VOTED_AT) == 0 ? null : new MemberId(in.getLong(VOTE_HIGH_AT), in.getLong(VOTE_LOW_AT));
+        LogPosition log = new LogPosition(in.getLong(LOG_SEQUENCE_AT), in.getLong(LOG_OFFSET_AT));
+        return new Version(in.getLong(VERSION_AT), new HardState(in.getLong(TERM_AT), vote), log);
+    }
+
+    private static int crc(ByteBuffer block) {
+        int after = CRC_AT + Integer.BYTES;
+        return new Checksum()
+                .add(block, 0, CRC_AT)
+                .add(block, after, BLOCK_BYTES - after)
+                .value();
+    }
+}

@@ -1,0 +1,340 @@
+package dev.pando.storage.wal.recovery;
+
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.TermRun;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.Disk;
+import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.wal.format.BadFrameException;
+import dev.pando.storage.wal.format.FrameCursor;
+import dev.pando.storage.wal.format.IndexFile;
+import dev.pando.storage.wal.format.LogEnd;
+import dev.pando.storage.wal.format.LogPosition;
+import dev.pando.storage.wal.format.SealedSegment;
+import dev.pando.storage.wal.format.SegmentFile;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentIndex;
+import dev.pando.storage.wal.format.SegmentKey;
+import dev.pando.storage.wal.format.SegmentNames;
+import dev.pando.storage.wal.format.TermIndex;
+import dev.pando.storage.wal.segment.SealedSegmentCache;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out what a log holds. Follows the segments from the newest back to the oldest, then reads what is known of each
+ * from its sidecar, and all of the newest. Changes nothing on disk.
+ */
+public final class LogRecovery {
+    private static final int CONFIGURATION_WINDOW_BYTES = 4096;
+
+    private final Disk disk;
+    private final Path directory;
+    private final long group;
+    private final FileSnapshotStore snapshots;
+    private final BiConsumer<SealedSegment, SegmentIndex> onRebuilt;
+
+    private final TermIndex runs = new TermIndex();
+    private final NavigableMap<Long, LogEntry> configurations = new TreeMap<>();
+
+    private LogRecovery(
+            Disk disk,
+            Path directory,
+            long group,
+            FileSnapshotStore snapshots,
+            BiConsumer<SealedSegment, SegmentIndex> onRebuilt) {
+        this.disk = disk;
+        this.directory = directory;
+        this.group = group;
+        this.snapshots = snapshots;
+        this.onRebuilt = onRebuilt;
+    }
+
+    /**
+     * What was found.
+     *
+     * @param sealed ascending
+     * @param activePath of the newest segment
+     * @param active header of the newest segment
+     * @param tail what the newest segment holds, and what is to be mended there
+     * @param base where the log stood before the first entry that is stored
+     * @param runs of the whole log
+     * @param configurations of the whole log, by index, and before them the latest up to the base if there is one
+     */
+    public record Found(
+            List<SealedSegment> sealed,
+            Path activePath,
+            SegmentHeader.Found active,
+            TailScan tail,
+            LogEnd base,
+            TermIndex runs,
+            NavigableMap<Long, LogEntry> configurations) {
+
+        /** Whether a snapshot's last entry is not here: the log ends before it, or has another one in its place. */
+        public boolean lacks(SnapshotPoint point) {
+            return point.index() > end().index() || runs.termAt(point.index()) != point.term();
+        }
+
+        public LogEnd end() {
+            return tail.index().end();
+        }
+    }
+
+    /**
+     * Reads a log.
+     *
+     * @param sequences of its segments, ascending, at least one
+     * @param durable the log is known to have been durable up to here
+     * @param snapshots may stand for what is missing at the log's beginning
+     * @param onRebuilt told of indexes that were missing
+     * @throws CorruptLogException if anything that was durable is damaged or missing
+     */
+    public static Found read(
+            Disk disk,
+            Path directory,
+            long group,
+            List<Long> sequences,
+            LogPosition durable,
+            FileSnapshotStore snapshots,
+            BiConsumer<SealedSegment, SegmentIndex> onRebuilt)
+            throws IOException {
+        return new LogRecovery(disk, directory, group, snapshots, onRebuilt).run(sequences, durable);
+    }
+
+    /**
+     * A log's segments as their headers describe them, oldest first; nothing else of them was read.
+     *
+     * @param headers of all of them
+     * @param sealed all but the newest
+     */
+    public record Outline(List<SegmentHeader.Found> headers, List<SealedSegment> sealed) {
+        SegmentHeader.Found newest() {
+            return headers.get(headers.size() - 1);
+        }
+    }
+
+    /**
+     * The same for a log that is repaired: some of the headers may not be on disk.
+     *
+     * @throws CorruptLogException if they don't fit each other
+     */
+    public static Outline outline(
+            Disk disk, Path directory, long group, List<SegmentHeader.Found> headers, FileSnapshotStore snapshots)
+            throws IOException {
+        return new LogRecovery(disk, directory, group, snapshots, (segment, index) -> {}).outline(headers);
+    }
+
+    private Outline outline(List<Long> sequences, LogPosition durable) throws IOException {
+        if (sequences.get(sequences.size() - 1) < durable.sequence()) {
+            throw CorruptLogException.missing(
+                    SegmentNames.log(directory, durable.sequence()),
+                    "the file is missing; the one with term and vote says that the log had come to it.");
+        }
+        return outline(List.copyOf(followBack(sequences)));
+    }
+
+    private Outline outline(List<SegmentHeader.Found> headers) throws IOException {
+        checkBeginning(headers.get(0).header());
+        return new Outline(headers, seal(headers));
+    }
+
+    private Found run(List<Long> sequences, LogPosition durable) throws IOException {
+        Outline outline = outline(sequences, durable);
+        SegmentHeader oldest = outline.headers().get(0).header();
+        LogEnd base = oldest.before();
+        runs.restartAfter(base.index(), base.term());
+        if (oldest.configuration() != null) {
+            configurations.put(oldest.configuration().index(), oldest.configuration());
+        }
+        // A header that was written while the log was damaged may have an earlier one than there was.
+        LogEntry covered = SegmentHeader.configurationOf(snapshots.point(), group);
+        if (covered != null && covered.index() <= base.index()) {
+            configurations.putIfAbsent(covered.index(), covered);
+        }
+        List<SealedSegment> sealed = outline.sealed();
+        for (SealedSegment segment : sealed) {
+            takeSealed(segment);
+        }
+        SegmentHeader.Found newest = outline.newest();
+        Path path = SegmentNames.log(directory, newest.header().sequence());
+        try (Disk.File file = SegmentFile.open(disk, path)) {
+            checkContinues(newest.header(), path);
+            TailScan tail = TailScan.read(
+                    file, path, newest, durable.within(newest.header().sequence()));
+            takeEntries(tail.index(), Long.MAX_VALUE);
+            takeConfigurations(file, path, newest.header().key(), tail.index(), Long.MAX_VALUE);
+            return new Found(sealed, path, newest, tail, base, runs, configurations);
+        }
+    }
+
+    /** The headers of the segments that have live entries, oldest first. */
+    private Deque<SegmentHeader.Found> followBack(List<Long> sequences) throws IOException {
+        Deque<SegmentHeader.Found> headers = new ArrayDeque<>();
+        long sequence = sequences.get(sequences.size() - 1);
+        while (sequence != 0) {
+            SegmentHeader.Found found = readHeader(sequence, headers.peekFirst());
+            if (found == null) {
+                break;
+            }
+            headers.addFirst(found);
+            long before = found.header().predecessor().sequence();
+            if (before >= sequence) {
+                throw damagedOrder(sequence, found.header(), "its predecessor is newer than itself.");
+            }
+            sequence = before;
+        }
+        return headers;
+    }
+
+    private void checkBeginning(SegmentHeader oldest) throws IOException {
+        LogEnd before = oldest.before();
+        SnapshotPoint point = snapshots.point();
+        if (!snapshots.covers(before.index())) {
+            throw damagedOrder(
+                    oldest.sequence(),
+                    oldest,
+                    "the log begins here, and not with entry 1, and no snapshot covers the entries before.");
+        }
+        if (before.index() > 0 && before.index() == point.index() && before.term() != point.term()) {
+            throw damagedOrder(
+                    oldest.sequence(),
+                    oldest,
+                    "the log begins after an entry of term " + before.term() + ", which has term " + point.term()
+                            + " in the snapshot.");
+        }
+    }
+
+    /** Null if the segment is missing or damaged, and a snapshot covers it: the log begins with the next one. */
+    private SegmentHeader.@Nullable Found readHeader(long sequence, SegmentHeader.@Nullable Found next)
+            throws IOException {
+        Path path = SegmentNames.log(directory, sequence);
+        try (Disk.File file = SegmentFile.open(disk, path)) {
+            return SegmentHeader.read(file, path, group, sequence);
+        } catch (CorruptLogException e) {
+            if (isCoveredBefore(next)) {
+                return null;
+            }
+            throw e;
+        } catch (NoSuchFileException e) {
+            if (isCoveredBefore(next)) {
+                return null;
+            }
+            throw CorruptLogException.missing(
+                    path,
+                    "the file is missing; segment "
+                            + (next == null
+                                    ? "?"
+                                    : "%016x".formatted(next.header().sequence()))
+                            + " continues it, and no snapshot covers it.");
+        }
+    }
+
+    private boolean isCoveredBefore(SegmentHeader.@Nullable Found next) throws CorruptLogException {
+        return next != null && snapshots.covers(next.header().before().index());
+    }
+
+    private List<SealedSegment> seal(List<SegmentHeader.Found> headers) throws CorruptLogException {
+        List<SealedSegment> sealed = new ArrayList<>();
+        for (int i = 0; i + 1 < headers.size(); i++) {
+            SegmentHeader.Found found = headers.get(i);
+            SegmentHeader next = headers.get(i + 1).header();
+            Path path = SegmentNames.log(directory, found.header().sequence());
+            long end = next.predecessor().end();
+            if (end < found.length()
+                    || end > found.header().segmentBytes()
+                    || next.firstIndex() <= found.header().firstIndex()) {
+                throw damagedOrder(found.header().sequence(), found.header(), "its successor does not continue it.");
+            }
+            sealed.add(new SealedSegment(
+                    path,
+                    found.header().withoutConfiguration(),
+                    found.length(),
+                    end,
+                    next.predecessor().crc(),
+                    next.firstIndex()));
+        }
+        return sealed;
+    }
+
+    private void takeSealed(SealedSegment segment) throws IOException {
+        checkContinues(segment.header(), segment.path());
+        SegmentIndex index = IndexFile.read(disk, segment);
+        try (Disk.File file = SegmentFile.open(disk, segment.path())) {
+            if (index == null) {
+                index = SealedSegmentCache.rebuild(file, segment);
+                onRebuilt.accept(segment, index);
+            }
+            if (index.end().index() < segment.limitIndex() - 1) {
+                throw new CorruptLogException(
+                        segment.path(),
+                        segment.end(),
+                        index.end().index() + 1,
+                        "the segment ends before its successor begins.");
+            }
+            takeEntries(index, segment.limitIndex());
+            takeConfigurations(file, segment.path(), segment.key(), index, segment.limitIndex());
+        }
+    }
+
+    private void checkContinues(SegmentHeader header, Path path) throws CorruptLogException {
+        LogEnd before = header.before();
+        long term = runs.termAt(before.index());
+        if (term != before.term()) {
+            throw new CorruptLogException(
+                    path,
+                    0,
+                    before.index(),
+                    "the segment says that the entry before it has term " + before.term()
+                            + ", but the segment before says term " + term + ".");
+        }
+    }
+
+    private void takeEntries(SegmentIndex index, long limitIndex) {
+        for (TermRun run : index.runs().toList()) {
+            if (run.firstIndex() < limitIndex) {
+                runs.append(run.firstIndex(), run.term());
+            }
+        }
+    }
+
+    private void takeConfigurations(Disk.File file, Path path, SegmentKey key, SegmentIndex index, long limitIndex)
+            throws IOException {
+        for (SegmentIndex.Place place : index.configurations()) {
+            if (place.index() < limitIndex) {
+                configurations.put(place.index(), readConfiguration(file, path, key, place, index.endOffset()));
+            }
+        }
+    }
+
+    static LogEntry readConfiguration(Disk.File file, Path path, SegmentKey key, SegmentIndex.Place place, long end)
+            throws IOException {
+        try {
+            FrameCursor cursor = new FrameCursor(file, key, place.offset(), end, CONFIGURATION_WINDOW_BYTES);
+            List<LogEntry> entries = cursor.next().entries(place.index(), place.index());
+            if (entries.isEmpty()) {
+                throw new BadFrameException(place.offset(), place.index(), "the entry is not where it should be.");
+            }
+            return entries.get(0);
+        } catch (BadFrameException e) {
+            throw new CorruptLogException(path, e.offset(), place.index(), e.what());
+        }
+    }
+
+    private CorruptLogException damagedOrder(long sequence, SegmentHeader header, String what) {
+        return new CorruptLogException(
+                SegmentNames.log(directory, sequence),
+                0,
+                header.firstIndex(),
+                "the segments don't fit each other: " + what);
+    }
+}

@@ -1,0 +1,80 @@
+package dev.pando.storage.wal.repair;
+
+import dev.pando.storage.Disk;
+import dev.pando.storage.wal.format.BadFrameException;
+import dev.pando.storage.wal.format.Frame;
+import dev.pando.storage.wal.format.FrameCursor;
+import dev.pando.storage.wal.format.FrameHeader;
+import dev.pando.storage.wal.format.FrameType;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentKey;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the frames of a segment tell of its header, where that is damaged. If its salt is not known from elsewhere, it follows from the checksum of
+ * the first frame, if that is sound; the second one shows whether it was.
+ *
+ * @param key with which all frames of the segment are right
+ * @param first the head of the first frame
+ * @param offset where that begins: so long the header was
+ */
+record HeaderReconstructor(SegmentKey key, FrameHeader first, int offset) {
+    private static final int MOST_HEADER_BYTES = 1 << 20;
+
+    /**
+     * Null if the beginning of the segment's frames is damaged, too, or there is only one, and no salt fits it.
+     *
+     * @param salts one of which may be that of the segment
+     */
+    static @Nullable HeaderReconstructor in(Disk.File file, long group, long... salts) throws IOException {
+        long size = file.size();
+        for (int at = SegmentHeader.BLOCK_BYTES;
+                at < Math.min(size, MOST_HEADER_BYTES);
+                at += SegmentHeader.BLOCK_BYTES) {
+            for (long salt : salts) {
+                SegmentKey known = new SegmentKey(group, salt);
+                FrameHeader first = first(file, known, at, size, false);
+                if (first != null) {
+                    return new HeaderReconstructor(known, first, at);
+                }
+            }
+            SegmentKey key = keyAt(file, group, at, size);
+            FrameHeader first = key == null ? null : first(file, key, at, size, true);
+            if (key != null && first != null) {
+                return new HeaderReconstructor(key, first, at);
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable SegmentKey keyAt(Disk.File file, long group, int at, long size) throws IOException {
+        ByteBuffer head = ByteBuffer.allocate(FrameHeader.BYTES);
+        if (file.read(head, at) < FrameHeader.BYTES) {
+            return null;
+        }
+        int length = FrameHeader.claimedHeadLength(head, 0, size - at);
+        if (length == 0) {
+            return null;
+        }
+        ByteBuffer whole = ByteBuffer.allocate(length);
+        return file.read(whole, at) < length ? null : new SegmentKey(group, FrameHeader.saltOf(whole, 0, group, at));
+    }
+
+    /** The first one, if all of it is sound, and the second goes on from it or need not be there. */
+    private static @Nullable FrameHeader first(Disk.File file, SegmentKey key, int at, long size, boolean needsSecond)
+            throws IOException {
+        FrameCursor cursor = new FrameCursor(file, key, at, size, 2 * FrameHeader.MAX_SHARED_BYTES);
+        try {
+            Frame first = cursor.next();
+            FrameHeader head = first.header();
+            int crc = first.crc();
+            boolean isBeginning =
+                    head.type() != FrameType.CUT && first.entries().size() == head.count();
+            return isBeginning && (!needsSecond || cursor.next().header().previousCrc() == crc) ? head : null;
+        } catch (BadFrameException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,640 @@
+package dev.pando.storage.wal.repair;
+
+import dev.pando.core.HardState;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.TermRun;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
+import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.Disk;
+import dev.pando.storage.LogOptions;
+import dev.pando.storage.LogRepair;
+import dev.pando.storage.LostVoteException;
+import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.wal.format.IndexFile;
+import dev.pando.storage.wal.format.LogEnd;
+import dev.pando.storage.wal.format.LogPosition;
+import dev.pando.storage.wal.format.ProtocolLevelCheck;
+import dev.pando.storage.wal.format.SealedSegment;
+import dev.pando.storage.wal.format.SegmentFile;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentKey;
+import dev.pando.storage.wal.format.SegmentNames;
+import dev.pando.storage.wal.format.SegmentScanner;
+import dev.pando.storage.wal.format.VoteFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Mends segments in place, piece by piece; a crash at any point leaves less to do. See {@code docs/storage-format.md}.
+ *
+ * <p>What others have is taken only if it is sure to be what stood here: a record by its checksum; whole frames by the term of their last
+ * entry and of the one before them, since logs with the same entry at an index are the same up to there (the Log Matching Property, §3.5).
+ */
+public final class OfflineLogRepair implements LogRepair {
+    /** How much further back to look for where another log and this one are the same; each time twice as far. */
+    private static final int FIRST_STEP_BACK = 64;
+
+    private final Disk disk;
+    private final Path groupFolder;
+    private final Path directory;
+    private final long group;
+    private final LogOptions options;
+    private CorruptionMap log;
+
+    /** Unknown where it is lost, and the vote with it: no leader counts then. */
+    private long term;
+
+    /** What is missing from the hole that is worked at begins here: others may have to give more than it had. */
+    private long askedFrom = Long.MAX_VALUE;
+
+    private int stepBack = FIRST_STEP_BACK;
+
+    /** What is worked at goes on up to where more is damaged. */
+    private boolean isWidened;
+
+    /** The others have dropped what this member's snapshot stands for. */
+    private boolean isCoveredGone;
+
+    private long progress;
+
+    /** While a snapshot is received. */
+    private @Nullable FileSnapshotStore snapshots;
+
+    private OfflineLogRepair(Disk disk, Path groupFolder, long group, LogOptions options) throws IOException {
+        this.disk = disk;
+        this.groupFolder = groupFolder;
+        this.directory = groupFolder.resolve("log");
+        this.group = group;
+        this.options = options;
+        this.log = examined();
+    }
+
+    /**
+     * Reads and checks all of a log. Changes nothing.
+     *
+     * @param groupFolder of the group
+     * @throws CorruptLogException if more is damaged than others can help with
+     */
+    public static OfflineLogRepair examine(Disk disk, Path groupFolder, long group, LogOptions options)
+            throws IOException {
+        return new OfflineLogRepair(disk, groupFolder, group, options);
+    }
+
+    private CorruptionMap examined() throws IOException {
+        try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
+            CorruptionMap examined = examined(vote.log());
+            for (CorruptionMap.Part part :
+                    examined.parts()) { // what was acknowledged in a later term must not be replaced
+                vote.checkKnows(part.result());
+            }
+            vote.checkKnows(examined.snapshot().term(), 0);
+            term = vote.state().term();
+            return examined;
+        } catch (LostVoteException e) {
+            term = UNKNOWN;
+            return examined(null);
+        }
+    }
+
+    private CorruptionMap examined(@Nullable LogPosition durable) throws IOException {
+        try (FileSnapshotStore found = FileSnapshotStore.find(disk, groupFolder, group, options)) {
+            ChainReconstructor.Found chain = ChainReconstructor.find(disk, directory, group, options, durable, found);
+            CorruptionMap examined = CorruptionMap.of(disk, directory, group, chain, found);
+            ProtocolLevelCheck.check(
+                    directory,
+                    examined.configurations(),
+                    examined.snapshot().configuration().configuration(),
+                    options.highestLevel());
+            return examined;
+        }
+    }
+
+    private void examineAnew() throws IOException {
+        progress++;
+        log = examined();
+        restart();
+    }
+
+    private void restart() {
+        askedFrom = Long.MAX_VALUE;
+        stepBack = FIRST_STEP_BACK;
+        isWidened = false;
+    }
+
+    @Override
+    public @Nullable Missing next() throws IOException {
+        while (true) {
+            CorruptionMap.Damaged damaged = current();
+            if (damaged == null) {
+                log.restore(options.notices());
+                return null;
+            }
+            CorruptRange hole = damaged.hole();
+            boolean isMended = (hole instanceof CorruptRange.LostFrames frames && mendAlone(damaged.at(), frames))
+                    || (hole.lastIndex() <= log.snapshot().index() && beginAfterSnapshot());
+            if (!isMended) {
+                return new Missing(
+                        firstAsked(hole),
+                        isForLeader(hole) ? UNKNOWN : hole.lastIndex(),
+                        hole.firstIndex(),
+                        log.endIndex(),
+                        log.bytesFrom(damaged.at(), hole.frames().offset()));
+            }
+        }
+    }
+
+    /** Whether nobody knows what there was, or nobody has any of it any more. */
+    private boolean isForLeader(CorruptRange hole) {
+        return hole.lastIndex() == UNKNOWN
+                || (isCoveredGone && hole.lastIndex() <= log.snapshot().index());
+    }
+
+    /** Whether others have only the end of it any more: what comes after the snapshot. */
+    private boolean isHalfGone(CorruptRange hole) {
+        return isCoveredGone && hole.isAcross(log.snapshot().index());
+    }
+
+    /**
+     * At least one entry: the last one, if all that is missing was cut here and others have come in its place. Of a leader's log also the last one
+     * that is here, which says whether the two are the same up to there.
+     */
+    private long firstAsked(CorruptRange hole) {
+        if (isHalfGone(hole)) {
+            return log.snapshot().index() + 1;
+        }
+        long first = isForLeader(hole)
+                ? Math.max(log.base().index() + 1, hole.firstIndex() - 1)
+                : Math.min(hole.firstIndex(), hole.lastIndex());
+        return Math.min(askedFrom, first);
+    }
+
+    private CorruptionMap.@Nullable Damaged current() {
+        CorruptionMap.Damaged damaged = log.next(isCoveredGone);
+        CorruptionMap.Damaged wider = damaged == null || !isWidened ? null : log.widened(damaged);
+        return wider == null ? damaged : wider;
+    }
+
+    private CorruptionMap.Damaged damaged() {
+        return Objects.requireNonNull(current(), "nothing is missing");
+    }
+
+    @Override
+    public boolean put(long termBefore, List<LogEntry> entries) throws IOException {
+        CorruptionMap.Damaged damaged = damaged();
+        CorruptRange hole = damaged.hole();
+        long from = firstAsked(hole);
+        boolean isComplete = !entries.isEmpty()
+                && entries.get(0).index() == from
+                && entries.get(entries.size() - 1).index() == hole.lastIndex()
+                && entries.size() == hole.lastIndex() + 1 - from;
+        return isComplete && (put(damaged, new OtherLog(from, termBefore, entries)) || widen(damaged));
+    }
+
+    private boolean put(CorruptionMap.Damaged damaged, OtherLog other) throws IOException {
+        CorruptRange hole = damaged.hole();
+        if (hole instanceof CorruptRange.LostRecord record) {
+            return putRecord(
+                    damaged.at(), record, other.entries().get(other.entries().size() - 1));
+        }
+        return isHalfGone(hole)
+                ? putAfterSnapshot(damaged.at(), hole, other)
+                : putFrames(damaged.at(), (CorruptRange.LostFrames) hole, other);
+    }
+
+    /**
+     * The other log has something else there. It may be that this one had it, too: if what was damaged had been cut, and the cut is among what is
+     * damaged after it. False if there is nothing more to look for.
+     */
+    private boolean widen(CorruptionMap.Damaged damaged) {
+        boolean isWider = !isWidened && askedFrom == Long.MAX_VALUE && log.widened(damaged) != null;
+        if (isWider || isWidened) {
+            restart();
+        }
+        isWidened = isWider;
+        return isWider;
+    }
+
+    /** The segment is written anew, without what the snapshot stands for. */
+    private boolean putAfterSnapshot(int at, CorruptRange hole, OtherLog other) throws IOException {
+        boolean isSameLog = other.termBefore() == log.snapshot().term()
+                && other.termAt(hole.lastIndex()) == hole.frames().after().term();
+        if (!isSameLog) {
+            return false;
+        }
+        makeRoom();
+        if (!new CorruptPrefixDropper(disk, directory, group, options, log).dropBut(at, other.entries())) {
+            return false;
+        }
+        examineAnew();
+        return true;
+    }
+
+    private boolean putRecord(int at, CorruptRange.LostRecord hole, LogEntry entry) throws IOException {
+        if (entry.crc() != hole.crc() || entry.length() != hole.length()) {
+            return false;
+        }
+        write(at, hole, entry.record());
+        return true;
+    }
+
+    private boolean putFrames(int at, CorruptRange.LostFrames hole, OtherLog other) throws IOException {
+        if (other.termAt(hole.lastIndex()) != hole.after().term()) {
+            return false;
+        }
+        // No further back than what is committed, which both have: others may have dropped what is before.
+        long committed = Math.min(log.base().index(), hole.before().index());
+        boolean isAllLost = log.isAllLost(at, hole);
+        long lowest = isAllLost ? committed : Math.max(log.part(at).firstIndex() - 1, committed);
+        LogEnd common = lastCommon(at, hole, other, lowest);
+        if (common == null) { // what was damaged had cut entries, too, and others had come in their place
+            return stepBack(lowest + 1, other.firstIndex());
+        }
+        List<LogEntry> entries = other.after(common.index());
+        return isAllLost ? putSegments(at, common, entries) : mend(at, hole, common, entries);
+    }
+
+    /** Nothing is left of a segment, and maybe of others before it. */
+    private boolean putSegments(int at, LogEnd before, List<LogEntry> entries) throws IOException {
+        makeRoom();
+        new LostSegmentRebuilder(disk, directory, group, options, log).put(at, before, entries);
+        examineAnew();
+        return true;
+    }
+
+    /** Whether there is something before these that the logs can be compared by. */
+    private boolean stepBack(long limit, long first) {
+        long earlier = Math.max(limit, first - stepBack);
+        if (earlier >= first) {
+            return false;
+        }
+        askedFrom = earlier;
+        stepBack *= 2;
+        return true;
+    }
+
+    @Override
+    public long progress() {
+        return progress;
+    }
+
+    @Override
+    public boolean replace(long firstIndex, long termBefore, List<LogEntry> entries) throws IOException {
+        return replace(firstIndex, termBefore, entries, false);
+    }
+
+    @Override
+    public boolean replaceInPart(long firstIndex, long termBefore, List<LogEntry> entries) throws IOException {
+        if (damaged().hole().lastIndex() != UNKNOWN) {
+            throw new IllegalStateException("What comes after it would be lost.");
+        }
+        return replace(firstIndex, termBefore, entries, true);
+    }
+
+    private boolean replace(long firstIndex, long termBefore, List<LogEntry> entries, boolean isPart)
+            throws IOException {
+        CorruptionMap.Damaged damaged = damaged();
+        if (firstIndex > firstAsked(damaged.hole())) {
+            return false;
+        }
+        OtherLog other = new OtherLog(firstIndex, termBefore, entries);
+        LogEnd base = log.base();
+        LogEnd common = lastCommon(damaged.at(), damaged.hole().frames(), other, base.index());
+        if (common == null) {
+            return stepBack(base.index() + 1, firstIndex);
+        }
+        if (isPart) { // the log will have come to the segment after the next one, which is not there: that is as if it
+            // were lost
+            remember(new LogPosition(log.newest().header().sequence() + 2, 0));
+        }
+        SegmentHeader.Predecessor written = goOnInNewSegment(damaged, common, other.after(common.index()));
+        if (!isPart) {
+            remember(new LogPosition(written.sequence(), written.end()));
+        }
+        examineAnew();
+        return true;
+    }
+
+    /**
+     * Up to there the log is durable, or what is not is damage that no crash has done. That has to be known before a part of it is put back: the rest
+     * may look just like a torn write then. Where term and vote are lost all of the newest segment counts as damage, whatever it looks like.
+     */
+    private void remember(LogPosition durable) throws IOException {
+        if (term != UNKNOWN) {
+            try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
+                vote.renew(durable);
+            }
+        }
+    }
+
+    /** The log ends there, and the next segment says so; all that came after it is left out, and goes. */
+    private SegmentHeader.Predecessor goOnInNewSegment(
+            CorruptionMap.Damaged damaged, LogEnd end, List<LogEntry> entries) throws IOException {
+        CorruptionMap.Part part = log.part(damaged.at());
+        CorruptRange.LostFrames hole = damaged.hole().frames();
+        raiseTerm(
+                entries.isEmpty() ? end.term() : entries.get(entries.size() - 1).term());
+        makeRoom();
+        SegmentHeader header = new SegmentHeader(
+                new SegmentKey(group, options.random().nextLong()),
+                log.newest().header().sequence() + 1,
+                0,
+                end,
+                predecessor(damaged.at(), hole, end),
+                Math.max(log.base().index(), Math.min(part.header().commitIndex(), end.index())),
+                log.configurationAt(end.index()));
+        SegmentHeader.Predecessor written = new RepairSegmentWriter(header, entries).write(disk, directory, options);
+        options.notices()
+                .info(
+                        "{}: what was damaged at offset {}, and came after it, is now as other members have it, from entry {} on.",
+                        part.path(),
+                        hole.offset(),
+                        end.index() + 1);
+        return written;
+    }
+
+    private void makeRoom() throws IOException {
+        disk.createDirectories(directory);
+        for (String name : disk.list(directory)) {
+            if (SegmentNames.isUnfinished(name)) {
+                disk.delete(directory.resolve(name));
+            }
+        }
+    }
+
+    /** No log has entries of a later term than its member knows. It has not voted in that one. */
+    private void raiseTerm(long newest) throws IOException {
+        if (newest > term) {
+            try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
+                vote.save(new HardState(newest, null), vote.log());
+            }
+        }
+    }
+
+    /** The newest segment that has an entry up to there; none where the log begins after that. */
+    private SegmentHeader.Predecessor predecessor(int damagedAt, CorruptRange.LostFrames hole, LogEnd end) {
+        int at = Math.min(damagedAt, log.partOf(end.index()));
+        CorruptionMap.Part part = log.part(at);
+        if (end.index() == log.base().index()) {
+            return SegmentHeader.Predecessor.NONE;
+        }
+        SealedSegment sealed = part.sealed();
+        return at == damagedAt || sealed == null
+                ? new SegmentHeader.Predecessor(part.header().sequence(), hole.offset(), hole.previousCrc())
+                : sealed.asPredecessor();
+    }
+
+    @Override
+    public long term() {
+        return term;
+    }
+
+    @Override
+    public List<ConfigurationAt> configurations() throws IOException {
+        ConfigurationAt covered = log.snapshot().configuration();
+        List<ConfigurationAt> found = new ArrayList<>();
+        for (LogEntry entry : log.configurations()) {
+            if (entry.index() <= covered.index()) {
+                break;
+            }
+            found.add(new ConfigurationAt(entry.index(), Configuration.decode(entry.payload())));
+            if (entry.index() <= log.commitIndex()) {
+                return found;
+            }
+        }
+        found.add(covered);
+        return found;
+    }
+
+    @Override
+    public void restoreVote(long latest, MemberId self) throws IOException {
+        LogEnd end = log.newest().result().index().end();
+        long restored = Math.max(latest, Math.max(end.term(), log.snapshot().term()));
+        long seen = log.parts().stream()
+                .mapToLong(part -> part.result().voteVersion())
+                .max()
+                .orElse(0);
+        LogPosition durable = new LogPosition(log.newest().header().sequence(), 0);
+        VoteFile.Version version = new VoteFile.Version(seen + 1, new HardState(restored, self), durable);
+        VoteFile.create(disk, groupFolder, group, version).close();
+        options.notices()
+                .info("{}: term and vote were lost; no vote is given any more up to term {}.", groupFolder, restored);
+        term = restored;
+        progress++;
+    }
+
+    /** What another member has of its log. */
+    private record OtherLog(long firstIndex, long termBefore, List<LogEntry> entries) {
+        long lastIndex() {
+            return firstIndex + entries.size() - 1;
+        }
+
+        /** Of an entry that it has, or of the one before the first. */
+        long termAt(long index) {
+            return index == firstIndex - 1
+                    ? termBefore
+                    : entries.get((int) (index - firstIndex)).term();
+        }
+
+        List<LogEntry> after(long index) {
+            return entries.subList((int) (index + 1 - firstIndex), entries.size());
+        }
+    }
+
+    /**
+     * The last entry up to which this log, before the hole, and the other one are the same; null if it is further back.
+     *
+     * @param lowest what is before is not looked at
+     */
+    private @Nullable LogEnd lastCommon(int at, CorruptRange.LostFrames hole, OtherLog other, long lowest)
+            throws IOException {
+        long first = Math.max(other.firstIndex() - 1, lowest);
+        for (long index = Math.min(Math.max(hole.before().index(), lowest), other.lastIndex());
+                index >= first;
+                index--) {
+            LogEnd common = other.termAt(index) == termBefore(at, hole, index) ? endAt(hole, index) : null;
+            if (common != null) {
+                return common;
+            }
+        }
+        return null;
+    }
+
+    /** The term that an entry had before the hole. */
+    private long termBefore(int at, CorruptRange.LostFrames hole, long index) {
+        if (index == log.base().index()) {
+            return log.base().term();
+        }
+        if (index < log.part(at).firstIndex()) {
+            return log.termAt(index);
+        }
+        long found = 0;
+        for (TermRun run : hole.termsBefore()) {
+            if (run.firstIndex() <= index) {
+                found = run.term();
+            }
+        }
+        return found;
+    }
+
+    /** The log's end, were it cut after an entry that is here; null if that can't be read. */
+    private @Nullable LogEnd endAt(CorruptRange.LostFrames hole, long index) throws IOException {
+        for (LogEnd known : List.of(log.base(), hole.before())) {
+            if (known.index() == index) {
+                return known;
+            }
+        }
+        LogEntry entry = log.readOne(index);
+        return entry == null ? null : SegmentScanner.endOf(entry);
+    }
+
+    /** Where nothing was lost but a cut, or the head of a single frame, nobody has to be asked. */
+    private boolean mendAlone(int at, CorruptRange.LostFrames hole) throws IOException {
+        LogEnd after = hole.after();
+        if (after.index() <= hole.before().index() && termBefore(at, hole, after.index()) == after.term()) {
+            return mend(at, hole, after, List.of());
+        }
+        List<LogEntry> entries;
+        try (SegmentFile file = log.part(at).remains().open(disk)) {
+            entries = FrameReconstructor.in(file, group, hole);
+        }
+        return !entries.isEmpty() && mend(at, hole, hole.before(), entries);
+    }
+
+    private boolean mend(int at, CorruptRange.LostFrames hole, LogEnd before, List<LogEntry> entries)
+            throws IOException {
+        CorruptionMap.Part part = log.part(at);
+        ByteBuffer frames = RepairFrameEncoder.encode(part.header().key(), hole, before, entries);
+        if (frames == null) {
+            return false;
+        }
+        IndexFile.empty(disk, SegmentNames.sidecarOf(part.path())); // it would lead to frames that are no more
+        write(at, hole, frames);
+        return true;
+    }
+
+    private void write(int at, CorruptRange hole, ByteBuffer bytes) throws IOException {
+        CorruptionMap.Part part = log.part(at);
+        if (part.isNewest() && part.usedUpTo() > part.durableUpTo()) {
+            try (SegmentFile file = part.remains().open(disk)) {
+                file.writeAgain(Math.max(part.remains().found().length(), part.durableUpTo()), part.usedUpTo());
+            }
+            remember(new LogPosition(part.header().sequence(), part.usedUpTo()));
+            log.isDurable(at, part.usedUpTo());
+        }
+        try (SegmentFile file = part.remains().open(disk)) {
+            file.write(bytes, hole.offset());
+            file.sync();
+        }
+        options.notices()
+                .info(
+                        "{}: entries {} to {} were damaged at offset {} and are as they were again.",
+                        part.path(),
+                        hole.firstIndex(),
+                        hole.lastIndex(),
+                        hole.offset());
+        log.examineAgain(at);
+        progress++;
+        restart();
+    }
+
+    // ---- what snapshots stand for ----
+
+    @Override
+    public boolean isGone(long index) {
+        boolean isCovered = index <= log.snapshot().index();
+        if (isCovered) {
+            isCoveredGone = true;
+            restart();
+        }
+        return isCovered;
+    }
+
+    /** All that is damaged is of entries that a snapshot stands for. False if it can't go. */
+    private boolean beginAfterSnapshot() throws IOException {
+        makeRoom();
+        if (!new CorruptPrefixDropper(disk, directory, group, options, log).drop()) {
+            return false;
+        }
+        examineAnew();
+        return true;
+    }
+
+    @Override
+    public SnapshotStore.Transfer receive(SnapshotStore.Snapshot snapshot) throws IOException {
+        FileSnapshotStore receiving = snapshots;
+        if (receiving == null) {
+            receiving = FileSnapshotStore.find(disk, groupFolder, group, options);
+            snapshots = receiving;
+            receiving.start();
+        }
+        return receiving.receive(snapshot);
+    }
+
+    @Override
+    public void install(SnapshotPoint point) throws IOException {
+        raiseTerm(point.term());
+        Objects.requireNonNull(snapshots, "none was received").install(point);
+        close();
+        examineAnew();
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (snapshots != null) {
+            snapshots.close();
+            snapshots = null;
+        }
+    }
+
+    // ---- for others ----
+
+    @Override
+    public List<LogEntry> read(long from, long to, int maxBytes) throws IOException {
+        List<LogEntry> entries = new ArrayList<>();
+        long bytes = 0;
+        while (from + entries.size() <= to) {
+            List<LogEntry> some = log.readSome(from + entries.size(), to);
+            if (some.isEmpty()) {
+                break;
+            }
+            for (LogEntry entry : some) {
+                bytes += entry.length();
+                if (bytes > maxBytes && !entries.isEmpty()) {
+                    return entries;
+                }
+                entries.add(entry);
+            }
+        }
+        return entries;
+    }
+
+    @Override
+    public long termAt(long index) throws IOException {
+        LogEnd base = log.part(0).header().before();
+        if (index == base.index()) {
+            return base.term();
+        }
+        LogEntry entry = log.readOne(index);
+        return entry == null ? log.termAt(index) : entry.term();
+    }
+
+    @Override
+    public List<Server> acquaintances() throws IOException {
+        return log.acquaintances();
+    }
+
+    @Override
+    public int level() throws IOException {
+        return log.level();
+    }
+}

@@ -1,0 +1,317 @@
+package dev.pando.storage.wal.repair;
+
+import dev.pando.core.TermRun;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.Disk;
+import dev.pando.storage.LiveRepair;
+import dev.pando.storage.wal.format.IndexFile;
+import dev.pando.storage.wal.format.LogEnd;
+import dev.pando.storage.wal.format.SealedSegment;
+import dev.pando.storage.wal.format.SegmentFile;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentIndex;
+import dev.pando.storage.wal.format.SegmentScanner;
+import dev.pando.storage.wal.format.TermIndex;
+import dev.pando.storage.wal.segment.LogReader;
+import dev.pando.storage.wal.segment.SealedSegmentCache;
+import dev.pando.storage.wal.segment.SegmentChain;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Mends a sealed segment in place while the log is in use. The term of each entry is known, so an entry with the right index and term is the one
+ * that stood there, whoever gives it (the Log Matching Property, §3.5). What the log has dropped is left as it is.
+ */
+public final class SealedSegmentRepair implements LiveRepair {
+    private final Disk disk;
+    private final SegmentChain chain;
+    private final SealedSegmentCache sealedSegments;
+
+    /** Of the whole log, as it is now. */
+    private final TermIndex terms;
+
+    private final Path path;
+
+    /** Where something was put back last; -1 before. */
+    private long mendedAt = -1;
+
+    /** What was asked for last; null before. */
+    private @Nullable Damaged damaged;
+
+    /**
+     * Where the segment has to be mended.
+     *
+     * @param holes a stretch of frames, or records of one frame
+     * @param common the last entry before the stretch that stays; null for records
+     * @param missing what it takes
+     */
+    private record Damaged(
+            SealedSegment segment,
+            List<CorruptRange> holes,
+            @Nullable LogEnd common,
+            Missing missing) {}
+
+    public SealedSegmentRepair(
+            Disk disk, SegmentChain chain, SealedSegmentCache sealedSegments, TermIndex terms, Path path) {
+        this.disk = disk;
+        this.chain = chain;
+        this.sealedSegments = sealedSegments;
+        this.terms = terms;
+        this.path = path;
+    }
+
+    @Override
+    public @Nullable Missing next() throws IOException {
+        try {
+            Damaged next = firstToBeGot();
+            damaged = next;
+            return next == null ? null : next.missing();
+        } catch (NoSuchFileException e) {
+            checkIsDropped();
+            return null;
+        }
+    }
+
+    /** Compaction may take the file away at any time. */
+    private void checkIsDropped() throws CorruptLogException {
+        if (chain.sealedAt(path) != null) {
+            throw new CorruptLogException(path, 0, 0, "the file is missing.");
+        }
+    }
+
+    /** Mends what can be mended without others; null if nothing is left then. */
+    private @Nullable Damaged firstToBeGot() throws IOException {
+        while (true) {
+            SegmentChain.Sealed sealed = chain.sealedAt(path);
+            if (sealed == null) {
+                return null;
+            }
+            CorruptionScanner.Result found;
+            List<Long> madeUp;
+            try (SegmentFile file = SegmentFile.toExamine(disk, path)) {
+                found = examine(file, sealed);
+                madeUp = file.madeUp();
+            }
+            become(sealed.segment(), found);
+            Damaged next = first(sealed.segment(), found);
+            if (next == null && found.holes().isEmpty()) {
+                try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
+                    file.makeGood(madeUp);
+                }
+            }
+            if (next == null || !(writeAgain(sealed, next) || mendAlone(next))) {
+                return next;
+            }
+        }
+    }
+
+    private void become(SealedSegment segment, CorruptionScanner.Result found) throws IOException {
+        sealedSegments.become(segment, found.index(), found.holes().isEmpty());
+        if (!chain.contains(segment)) { // it was dropped just before
+            sealedSegments.forget(segment);
+            sealedSegments.distrust(segment);
+        }
+    }
+
+    private CorruptionScanner.Result examine(SegmentFile file, SegmentChain.Sealed sealed) throws IOException {
+        SealedSegment segment = sealed.segment();
+        SegmentHeader.Found header =
+                SegmentHeader.read(file, path, segment.key().group(), segment.sequence());
+        return CorruptionScanner.ofSealed(file, segment, header, sealed.next());
+    }
+
+    /** What has rotted on the disk may still be right in the system's cache, which whoever reads the log is given. */
+    private boolean writeAgain(SegmentChain.Sealed sealed, Damaged lost) throws IOException {
+        try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
+            List<CorruptRange> alsoInCache = examine(file, sealed).holes();
+            for (CorruptRange hole : lost.holes()) {
+                if (alsoInCache.stream()
+                        .anyMatch(other -> other.offset() < hole.endOffset() && hole.offset() < other.endOffset())) {
+                    return false;
+                }
+            }
+            for (CorruptRange hole : lost.holes()) {
+                ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(hole.endOffset() - hole.offset()));
+                file.read(bytes, hole.offset());
+                file.write(bytes.flip(), hole.offset());
+            }
+            file.sync();
+        }
+        mendedAt = lost.holes().get(0).offset();
+        return true;
+    }
+
+    /** What is damaged of what the log still has. */
+    private @Nullable Damaged first(SealedSegment segment, CorruptionScanner.Result found) throws IOException {
+        long base = chain.base().index();
+        List<CorruptRange> holes = found.holes().stream()
+                .filter(hole -> Math.max(hole.lastIndex(), hole.firstIndex()) > base)
+                .toList();
+        if (holes.isEmpty()) {
+            return null;
+        }
+        if (holes.get(0).offset() == mendedAt) {
+            throw new CorruptLogException(
+                    path, mendedAt, holes.get(0).firstIndex(), "the disk does not keep what is written there.");
+        }
+        if (holes.get(0) instanceof CorruptRange.LostFrames frames) {
+            LogEnd common = lastCommon(segment, found.index(), frames);
+            return new Damaged(
+                    segment,
+                    List.of(frames),
+                    common,
+                    new Missing(common.index() + 1, frames.after().index()));
+        }
+        List<CorruptRange> records = neighbours(holes);
+        Missing missing = new Missing(
+                records.get(0).firstIndex(), records.get(records.size() - 1).lastIndex());
+        return new Damaged(segment, records, null, missing);
+    }
+
+    /** Damaged records of one frame with none between them that is not: others may have lost just that one. */
+    private static List<CorruptRange> neighbours(List<CorruptRange> holes) {
+        CorruptRange first = holes.get(0);
+        int count = 1;
+        while (count < holes.size()
+                && holes.get(count) instanceof CorruptRange.LostRecord record
+                && record.frames().offset() == first.frames().offset()
+                && record.index() == first.firstIndex() + count) {
+            count++;
+        }
+        return holes.subList(0, count);
+    }
+
+    /** Where what is lost may have cut entries and put others in their place, the log says which of those before it are still there. */
+    private LogEnd lastCommon(SealedSegment segment, SegmentIndex index, CorruptRange.LostFrames hole)
+            throws IOException {
+        for (long at = Math.min(hole.before().index(), hole.after().index()); at >= segment.firstIndex(); at--) {
+            LogEnd end = termBefore(hole, at) == terms.termAt(at) ? endAt(segment, index, hole, at) : null;
+            if (end != null) {
+                return end;
+            }
+        }
+        return segment.header().before();
+    }
+
+    /** The log's end, were it cut after an entry before the hole; null if that can't be read. */
+    private @Nullable LogEnd endAt(SealedSegment segment, SegmentIndex index, CorruptRange.LostFrames hole, long at)
+            throws IOException {
+        for (LogEnd known : List.of(hole.before(), hole.after())) {
+            if (known.index() == at) {
+                return known;
+            }
+        }
+        try (SegmentFile file = SegmentFile.open(disk, path)) {
+            SegmentIndex.Span span = index.span(at, segment.limitIndex());
+            return SegmentScanner.endOf(LogReader.readFrames(file, path, segment.key(), span, at, at)
+                    .get(0));
+        } catch (CorruptLogException e) {
+            return null;
+        }
+    }
+
+    private static long termBefore(CorruptRange.LostFrames hole, long index) {
+        long found = 0;
+        for (TermRun run : hole.termsBefore()) {
+            found = run.firstIndex() <= index ? run.term() : found;
+        }
+        return found;
+    }
+
+    /** Where nothing was lost but a cut, or the head of a single frame, nobody has to be asked. */
+    private boolean mendAlone(Damaged lost) throws IOException {
+        LogEnd common = lost.common();
+        if (common == null || !(lost.holes().get(0) instanceof CorruptRange.LostFrames frames)) {
+            return false;
+        }
+        if (lost.missing().lastIndex() == common.index()) {
+            return putFrames(lost.segment(), frames, common, List.of());
+        }
+        List<LogEntry> entries;
+        try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
+            entries = FrameReconstructor.in(file, lost.segment().key().group(), frames);
+        }
+        return areOfTheLog(entries, lost.missing()) && putFrames(lost.segment(), frames, common, entries);
+    }
+
+    @Override
+    public boolean hasMended() {
+        return mendedAt >= 0;
+    }
+
+    @Override
+    public boolean put(List<LogEntry> entries) throws IOException {
+        Damaged lost = Objects.requireNonNull(damaged, "nothing is missing");
+        try {
+            return chain.sealedAt(path) == null || (areOfTheLog(entries, lost.missing()) && put(lost, entries));
+        } catch (NoSuchFileException e) {
+            checkIsDropped();
+            return true;
+        }
+    }
+
+    private boolean put(Damaged lost, List<LogEntry> entries) throws IOException {
+        LogEnd common = lost.common();
+        if (common != null && lost.holes().get(0) instanceof CorruptRange.LostFrames frames) {
+            return putFrames(lost.segment(), frames, common, entries);
+        }
+        return putRecords(lost, entries);
+    }
+
+    /** Just those that are missing, with the terms that the log knows them by. */
+    private boolean areOfTheLog(List<LogEntry> entries, Missing missing) {
+        if (entries.size() != missing.lastIndex() + 1 - missing.firstIndex()) {
+            return false;
+        }
+        for (int i = 0; i < entries.size(); i++) {
+            LogEntry entry = entries.get(i);
+            if (entry.index() != missing.firstIndex() + i || entry.term() != terms.termAt(entry.index())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean putRecords(Damaged lost, List<LogEntry> entries) throws IOException {
+        long first = lost.missing().firstIndex();
+        for (CorruptRange hole : lost.holes()) {
+            LogEntry entry = entries.get((int) (hole.firstIndex() - first));
+            boolean isTheOne = hole instanceof CorruptRange.LostRecord record
+                    && entry.crc() == record.crc()
+                    && entry.length() == record.length();
+            if (!isTheOne) {
+                return false;
+            }
+        }
+        try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
+            for (CorruptRange hole : lost.holes()) {
+                file.write(entries.get((int) (hole.firstIndex() - first)).record(), hole.offset());
+            }
+            file.sync();
+        }
+        mendedAt = lost.holes().get(0).offset();
+        return true;
+    }
+
+    private boolean putFrames(
+            SealedSegment segment, CorruptRange.LostFrames hole, LogEnd before, List<LogEntry> entries)
+            throws IOException {
+        ByteBuffer frames = RepairFrameEncoder.encode(segment.key(), hole, before, entries);
+        if (frames == null) {
+            return false;
+        }
+        IndexFile.empty(disk, segment.sidecar()); // it would lead to frames that are no more, also after a crash
+        try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
+            file.write(frames, hole.offset());
+            file.sync();
+        }
+        mendedAt = hole.offset();
+        return true;
+    }
+}

@@ -1,0 +1,307 @@
+package dev.pando.storage.wal.verify;
+
+import dev.pando.core.entry.LogEntry;
+import dev.pando.storage.Disk;
+import dev.pando.storage.Finding;
+import dev.pando.storage.LogVisitor;
+import dev.pando.storage.Notices;
+import dev.pando.storage.StorageException;
+import dev.pando.storage.SurveyedFile;
+import dev.pando.storage.wal.format.IndexFile;
+import dev.pando.storage.wal.format.LogPosition;
+import dev.pando.storage.wal.format.SealedSegment;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentNames;
+import dev.pando.storage.wal.format.VoteFile;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's log, and its term and vote, read from the first byte to the last for whoever looks after a member that does not run.
+ * Unlike a start it reads every segment, goes on behind whatever is damaged, and changes nothing.
+ */
+public final class LogVerifier {
+    private final Disk disk;
+    private final Path groupFolder;
+    private final Path log;
+    private final long group;
+
+    /** Entries up to here may be missing, since a snapshot has what they came to. */
+    private final long coveredUpTo;
+
+    private final TreeMap<Long, SegmentVerifier> segments = new TreeMap<>();
+
+    /** Of the segments that the log consists of, as far as that can be told; the others are left over. */
+    private final List<SegmentVerifier> live = new ArrayList<>();
+
+    private final List<SurveyedFile> files = new ArrayList<>();
+    private final List<Finding> joins = new ArrayList<>();
+    private LogPosition durable = LogPosition.NONE;
+
+    private LogVerifier(Disk disk, Path groupFolder, long group, long coveredUpTo) {
+        this.disk = disk;
+        this.groupFolder = groupFolder;
+        this.log = groupFolder.resolve("log");
+        this.group = group;
+        this.coveredUpTo = coveredUpTo;
+    }
+
+    /**
+     * Reads all of it.
+     *
+     * @param coveredUpTo entries up to here may be missing, since a snapshot has what they came to; 0 for none
+     */
+    public static LogVerifier of(Disk disk, Path groupFolder, long group, long coveredUpTo) throws IOException {
+        LogVerifier survey = new LogVerifier(disk, groupFolder, group, coveredUpTo);
+        survey.readVote();
+        for (long sequence : SegmentNames.sequences(disk.list(survey.log))) {
+            survey.segments.put(sequence, SegmentVerifier.of(disk, survey.log, group, sequence));
+        }
+        survey.follow();
+        survey.describe();
+        return survey;
+    }
+
+    private void readVote() throws IOException {
+        Path path = VoteFile.in(groupFolder);
+        try (Disk.File file = disk.open(path)) {
+            long size = file.size();
+            try {
+                VoteFile.Copies copies = VoteFile.copies(file, path, group, Notices.LOGGED);
+                durable = copies.newest().log();
+                String holds = "term " + copies.newest().state().term()
+                        + (copies.newest().state().vote() == null
+                                ? ", no vote"
+                                : ", vote for " + copies.newest().state().vote());
+                List<Finding> findings = copies.damaged() == 0
+                        ? List.of()
+                        : List.of(Finding.note(
+                                path,
+                                0,
+                                0,
+                                copies.damaged()
+                                        + " of its 4 copies are damaged: by a crash while they were written, or by the"
+                                        + " disk; they are replaced as the member goes on."));
+                files.add(new SurveyedFile(path, size, holds, findings));
+            } catch (StorageException e) {
+                files.add(new SurveyedFile(path, size, "term and vote", List.of(Finding.of(e, path))));
+            }
+        } catch (NoSuchFileException e) {
+            files.add(missing(path, "term and vote", "the file is missing."));
+        }
+    }
+
+    private static SurveyedFile missing(Path path, String holds, String what) {
+        return new SurveyedFile(path, 0, holds, List.of(Finding.damage(path, 0, 0, what)));
+    }
+
+    /** Finds out which segments make up the log, from the newest back. */
+    private void follow() throws IOException {
+        if (segments.isEmpty()) {
+            return;
+        }
+        SegmentVerifier newest = segments.lastEntry().getValue();
+        newest.isNewest(durable.within(newest.sequence()));
+        if (durable.sequence() > newest.sequence()) {
+            Path path = SegmentNames.log(log, durable.sequence());
+            joins.add(Finding.damage(path, 0, 0, "the file is missing, and the log had come to it."));
+        }
+        @Nullable SegmentVerifier next = newest;
+        while (next != null) {
+            live.add(0, next);
+            next = before(next);
+        }
+        for (int i = 0; i + 1 < live.size(); i++) {
+            checkJoin(live.get(i), live.get(i + 1));
+        }
+    }
+
+    /** The segment that one continues; where its header is damaged, the one before it by number. */
+    private @Nullable SegmentVerifier before(SegmentVerifier segment) {
+        SegmentHeader header = segment.header();
+        if (header == null) {
+            var lower = segments.lowerEntry(segment.sequence());
+            return lower == null ? null : lower.getValue();
+        }
+        long sequence = header.predecessor().sequence();
+        SegmentVerifier found = sequence >= segment.sequence() ? null : segments.get(sequence);
+        boolean isCovered = header.before().index() <= coveredUpTo;
+        if (found == null && !isCovered) {
+            Path path = SegmentNames.log(log, Math.max(1, sequence));
+            joins.add(Finding.damage(
+                    path, 0, 0, "the file is missing; %s continues it.".formatted(fileName(segment.path()))));
+            var lower = segments.lowerEntry(segment.sequence());
+            return lower == null ? null : lower.getValue();
+        }
+        return found;
+    }
+
+    private void checkJoin(SegmentVerifier segment, SegmentVerifier next) throws IOException {
+        SegmentHeader header = next.header();
+        if (header == null || header.predecessor().sequence() != segment.sequence() || !segment.isLegible()) {
+            return; // said already
+        }
+        SegmentHeader.Predecessor known = header.predecessor();
+        segment.isSealedAt(known.end());
+        if (known.end() != segment.end() || known.crc() != segment.lastCrc()) {
+            joins.add(Finding.damage(
+                    segment.path(),
+                    Math.min(known.end(), segment.end()),
+                    Math.min(segment.lastIndex() + 1, header.before().index()),
+                    "it ends at %d with entry %d, and had ended at %d when %s was made."
+                            .formatted(segment.end(), segment.lastIndex(), known.end(), fileName(next.path()))));
+        }
+    }
+
+    private void describe() throws IOException {
+        if (segments.isEmpty()) {
+            files.add(missing(log, "the log", "there are no segments."));
+        }
+        for (SegmentVerifier segment : segments.values()) {
+            List<Finding> findings = new ArrayList<>(segment.findings());
+            boolean isLive = live.contains(segment);
+            if (!isLive) {
+                findings = List.of(Finding.note(segment.path(), 0, 0, "it is left over; the next start deletes it."));
+            }
+            joins.stream().filter(join -> join.file().equals(segment.path())).forEach(findings::add);
+            files.add(new SurveyedFile(segment.path(), segment.bytes(), holds(segment, isLive), findings));
+            surveySidecar(segment);
+        }
+        for (Finding join : joins) {
+            if (files.stream().noneMatch(file -> file.path().equals(join.file()))) {
+                files.add(new SurveyedFile(join.file(), 0, "a segment", List.of(join)));
+            }
+        }
+    }
+
+    private String holds(SegmentVerifier segment, boolean isLive) {
+        if (!isLive) {
+            return "nothing that is needed";
+        }
+        if (!segment.isLegible()) {
+            return "what can't be read";
+        }
+        long last = Math.min(segment.lastIndex(), limitOf(segment) - 1);
+        return last < segment.firstIndex()
+                ? "no entries"
+                : "entries " + segment.firstIndex() + " to " + last + ", term " + segment.lastTerm();
+    }
+
+    /** Entries from this index on are in later segments, or cut. */
+    private long limitOf(SegmentVerifier segment) {
+        long limit = Long.MAX_VALUE;
+        for (SegmentVerifier later : live) {
+            if (later.sequence() > segment.sequence() && later.firstIndex() > 0) {
+                limit = Math.min(limit, later.firstIndex());
+            }
+        }
+        return limit;
+    }
+
+    private void surveySidecar(SegmentVerifier segment) throws IOException {
+        Path path = SegmentNames.sidecarOf(segment.path());
+        SegmentHeader header = segment.header();
+        if (header == null || !live.contains(segment) || !disk.exists(path)) {
+            return; // it is derived, and made anew
+        }
+        SealedSegment sealed = new SealedSegment(
+                segment.path(), header, header.length(), segment.end(), segment.lastCrc(), segment.lastIndex() + 1);
+        boolean isRight = IndexFile.read(disk, sealed) != null;
+        try (Disk.File file = disk.open(path)) {
+            List<Finding> findings = isRight
+                    ? List.of()
+                    : List.of(Finding.note(
+                            path,
+                            0,
+                            0,
+                            IndexFile.isOfUnknownFormat(disk, sealed)
+                                    ? "it is of a format that this version does not know; it is made anew when it is needed."
+                                    : "it does not fit its segment; it is made anew when it is needed."));
+            files.add(new SurveyedFile(path, file.size(), "an index of " + fileName(segment.path()), findings));
+        }
+    }
+
+    private static String fileName(Path path) {
+        return String.valueOf(path.getFileName());
+    }
+
+    // ---- what was found ----
+
+    /** All files but snapshots, with what is to be said of them. */
+    public List<SurveyedFile> files() {
+        return List.copyOf(files);
+    }
+
+    /** What a crash has left half written, as far as can be told, and the next start cuts off. */
+    public List<Finding> tornWrites() {
+        return live.isEmpty() ? List.of() : live.get(live.size() - 1).tornWrites();
+    }
+
+    /** The last entry that is there; 0 if there is none. */
+    public long lastIndex() {
+        return live.isEmpty() ? 0 : live.get(live.size() - 1).lastIndex();
+    }
+
+    /** Up to here entries are known to have been committed; more may have been. */
+    public long commitIndex() {
+        return live.stream().mapToLong(SegmentVerifier::commitIndex).max().orElse(0);
+    }
+
+    /** Reads the log once more, from one index to another, with what is lost of it. */
+    public void read(long from, long to, LogVisitor visitor) throws IOException {
+        Reading reading = new Reading(visitor, from, to);
+        for (SegmentVerifier segment : live) {
+            if (segment.firstIndex() <= to) {
+                segment.read(
+                        from,
+                        Math.min(limitOf(segment), to == Long.MAX_VALUE ? to : to + 1),
+                        reading::entry,
+                        reading::problem);
+            }
+        }
+        reading.end();
+    }
+
+    /** Notices where entries are missing between others. */
+    private final class Reading {
+        private final LogVisitor visitor;
+        private final long to;
+        private long next;
+        private @Nullable Finding problem;
+
+        Reading(LogVisitor visitor, long from, long to) {
+            this.visitor = visitor;
+            this.to = to;
+            long first = live.isEmpty() ? 1 : Math.max(1, live.get(0).firstIndex());
+            this.next = Math.max(from, first);
+        }
+
+        void entry(LogEntry entry) {
+            if (entry.index() > next) {
+                visitor.lost(next, entry.index() - 1, Optional.ofNullable(problem));
+            }
+            visitor.entry(entry);
+            next = entry.index() + 1;
+            problem = null;
+        }
+
+        void problem(Finding found) {
+            problem = problem == null && found.isDamage() ? found : problem;
+        }
+
+        void end() {
+            long last = lastIndex();
+            if (next <= Math.min(to, last)) {
+                visitor.lost(next, Math.min(to, last), Optional.ofNullable(problem));
+            } else if (problem != null && next <= to) {
+                visitor.lost(next, 0, Optional.of(problem));
+            }
+        }
+    }
+}

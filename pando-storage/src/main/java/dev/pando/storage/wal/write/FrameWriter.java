@@ -1,0 +1,215 @@
+package dev.pando.storage.wal.write;
+
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.storage.Disk;
+import dev.pando.storage.wal.format.FrameHeader;
+import dev.pando.storage.wal.format.FrameType;
+import dev.pando.storage.wal.format.LastBlock;
+import dev.pando.storage.wal.format.LogEnd;
+import dev.pando.storage.wal.format.SegmentScanner;
+import dev.pando.storage.wal.segment.ActiveSegment;
+import dev.pando.storage.wal.segment.SegmentChain;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Puts frames into the active segment: gathers them in one buffer, writes them with one write (more only where they are
+ * larger than the buffer may get), and tells the {@link SegmentChain} of them once they are synced. For the log writer.
+ *
+ * <p>It writes whole blocks ({@link Disk#openBlocks}). So what the last one has already is written again with what comes next,
+ * and the rest of a block is written with zeros, which is what stands there.
+ */
+final class FrameWriter {
+    private static final int MIN_BUFFER_BYTES = 64 << 10;
+    private static final int MAX_BUFFER_BYTES = 4 << 20;
+    private static final int BLOCK_BYTES = Disk.BLOCK_BYTES;
+    private static final byte[] ZEROS = new byte[BLOCK_BYTES];
+
+    private final SegmentChain chain;
+
+    /** Begins where a block does; direct and aligned as blocks are. */
+    private ByteBuffer buffer = aligned(MIN_BUFFER_BYTES);
+
+    private ActiveSegment segment;
+
+    /** Where the buffer's first byte goes. */
+    private long bufferOffset;
+
+    /** How many of the buffer's first bytes are in the file already: less than a block. */
+    private int written;
+
+    /** Below this everything in the segment is durable. */
+    private long durableUpTo;
+
+    private int lastCrc;
+    private final List<Unsynced> unsynced = new ArrayList<>();
+
+    private record Unsynced(FrameHeader header, long offset, LogEnd after, List<Long> configurations) {}
+
+    /**
+     * What a frame says beside its entries.
+     *
+     * @param firstIndex as in {@link FrameHeader#firstIndex}
+     * @param before where the log ends before {@code firstIndex}
+     * @param commitIndex known to be committed
+     * @param voteVersion that is durable
+     */
+    record Context(long firstIndex, LogEnd before, long commitIndex, long voteVersion) {}
+
+    /**
+     * @param lastCrc of the segment's last frame, or of its header if it has none
+     * @param lastBlock in which that ends
+     */
+    FrameWriter(SegmentChain chain, int lastCrc, LastBlock lastBlock) {
+        this.chain = chain;
+        this.segment = chain.active();
+        this.durableUpTo = segment.index().endOffset();
+        this.lastCrc = lastCrc;
+        buffer.put(lastBlock.content());
+        written = buffer.position();
+        bufferOffset = durableUpTo - written;
+    }
+
+    /** Goes on in a new segment. Everything must be synced. */
+    void moveTo(ActiveSegment next, int headerCrc) {
+        segment = next;
+        buffer.clear();
+        written = 0;
+        bufferOffset = next.firstFrame();
+        durableUpTo = bufferOffset;
+        lastCrc = headerCrc;
+    }
+
+    /** Where the next frame goes. */
+    long position() {
+        return bufferOffset + buffer.position();
+    }
+
+    /** The first one that has nothing of what was written. */
+    long nextBlock() {
+        return wholeBlocks(position());
+    }
+
+    long durableUpTo() {
+        return durableUpTo;
+    }
+
+    int lastCrc() {
+        return lastCrc;
+    }
+
+    boolean hasUnsynced() {
+        return !unsynced.isEmpty();
+    }
+
+    /** Adds a frame without entries. */
+    void append(FrameType type, Context context) throws IOException {
+        append(type, List.of(), context, context.before());
+    }
+
+    /** Adds a frame of entries of one term; returns where the log ends then. */
+    LogEnd append(List<LogEntry> entries, Context context) throws IOException {
+        LogEnd after = SegmentScanner.endOf(entries.get(entries.size() - 1));
+        append(FrameType.ENTRIES, entries, context, after);
+        return after;
+    }
+
+    private void append(FrameType type, List<LogEntry> entries, Context context, LogEnd after) throws IOException {
+        int length = FrameHeader.headLength(entries.size()) + (int) Entries.bytesOf(entries);
+        FrameHeader header = new FrameHeader(
+                type,
+                length,
+                entries.size(),
+                lastCrc,
+                context.firstIndex(),
+                entries.isEmpty() ? 0 : entries.get(0).term(),
+                context.before().term(),
+                context.before().timeMs(),
+                durableUpTo,
+                Math.min(context.commitIndex(), after.index()),
+                context.voteVersion());
+        long offset = position();
+        putHead(header, entries, offset);
+        for (EntryRun run : Entries.runsOf(entries)) {
+            put(run);
+        }
+        putPadding((int) (header.alignedLength() - length));
+        unsynced.add(new Unsynced(header, offset, after, SegmentScanner.configurationsIn(entries)));
+    }
+
+    private void putHead(FrameHeader header, List<LogEntry> entries, long offset) throws IOException {
+        makeRoom(header.headLength());
+        int at = buffer.position();
+        buffer.position(at + FrameHeader.BYTES);
+        FrameHeader.putDirectory(buffer, entries);
+        lastCrc = header.encode(buffer, at, segment.header().key(), offset);
+    }
+
+    private void put(EntryRun run) throws IOException {
+        makeRoom(run.bytes());
+        int copied = run.writeTo(buffer, 0);
+        while (copied < run.bytes()) {
+            flush();
+            copied += run.writeTo(buffer, copied);
+        }
+    }
+
+    private void putPadding(int bytes) throws IOException {
+        makeRoom(bytes);
+        buffer.put(ZEROS, 0, bytes);
+    }
+
+    /** Makes room for so many bytes: grows the buffer, as far as it may grow, and then empties it. */
+    private void makeRoom(int bytes) throws IOException {
+        if (bytes <= buffer.remaining()) {
+            return;
+        }
+        long wanted = (long) buffer.position() + bytes;
+        if (buffer.capacity() < MAX_BUFFER_BYTES) {
+            long capacity = Math.max(wholeBlocks(wanted), 2L * buffer.capacity());
+            buffer = aligned((int) Math.min(MAX_BUFFER_BYTES, capacity)).put(buffer.flip());
+        }
+        if (bytes > buffer.remaining()) {
+            flush();
+        }
+    }
+
+    private static ByteBuffer aligned(int capacity) {
+        ByteBuffer larger = ByteBuffer.allocateDirect(capacity + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
+        return larger.limit(capacity).slice();
+    }
+
+    /** The next multiple of a block. */
+    static long wholeBlocks(long bytes) {
+        return (bytes + BLOCK_BYTES - 1) & -BLOCK_BYTES;
+    }
+
+    private void flush() throws IOException {
+        int end = buffer.position();
+        if (end == written) {
+            return;
+        }
+        buffer.put(ZEROS, 0, (int) wholeBlocks(end) - end);
+        segment.file().file().write(buffer.flip(), bufferOffset);
+        int lastBlock = end & -BLOCK_BYTES;
+        written = end - lastBlock;
+        bufferOffset += lastBlock;
+        buffer.limit(end).position(lastBlock);
+        buffer.compact();
+    }
+
+    /** Makes everything durable and visible. */
+    void sync() throws IOException {
+        flush();
+        segment.file().file().sync();
+        durableUpTo = position();
+        for (Unsynced frame : unsynced) {
+            chain.apply(frame.header(), frame.offset(), frame.after(), frame.configurations());
+        }
+        unsynced.clear();
+    }
+}

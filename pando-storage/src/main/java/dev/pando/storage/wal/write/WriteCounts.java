@@ -1,0 +1,31 @@
+package dev.pando.storage.wal.write;
+
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.storage.LogStore;
+import java.util.List;
+
+/** What a store has done. Counted by the log writer, read by anybody. */
+public final class WriteCounts {
+    private long writes; // all guarded by this
+    private long syncs;
+    private long hardStateSyncs;
+    private long bytes;
+
+    synchronized void wrote(List<LogEntry> entries) {
+        writes++;
+        bytes += Entries.bytesOf(entries);
+    }
+
+    synchronized void synced() {
+        syncs++;
+    }
+
+    public synchronized void hardStateSynced() {
+        hardStateSyncs++;
+    }
+
+    public synchronized LogStore.Counts counts() {
+        return new LogStore.Counts(writes, syncs, hardStateSyncs, bytes);
+    }
+}
