@@ -8,12 +8,11 @@ import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
-import dev.pando.runtime.statemachine.SkipRegistry;
-import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
@@ -48,7 +47,11 @@ import org.jspecify.annotations.Nullable;
 public final class AppendRouter {
     private static final long MAX_WAITING_BYTES = 16 << 20;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final SessionTable sessions;
+    private final MemberSession ownSession;
+    private final MachineRegistry registry;
+    private final @Nullable CommandResultSource results;
 
     /** The sessions at the end of this leader's log; null unless it leads and is ready. */
     private @Nullable SessionTable admission;
@@ -72,15 +75,24 @@ public final class AppendRouter {
 
     private record Opening(Connection connection, long requestId) {}
 
-    public AppendRouter(RaftNode node) {
+    public AppendRouter(
+            NodeContext node,
+            SessionTable sessions,
+            MemberSession ownSession,
+            MachineRegistry registry,
+            @Nullable CommandResultSource results) {
+        this.sessions = sessions;
+        this.ownSession = ownSession;
+        this.registry = registry;
+        this.results = results;
         this.node = node;
     }
 
     /** From a client that is connected here. */
     public void fromClient(Connection connection, Packet.Append append) {
-        Session known = node.sessions().get(append.session());
+        Session known = sessions.get(append.session());
         attached.put(append.session(), connection);
-        StateMachineRunner machines = append.machine() == 0 ? null : node.machines();
+        CommandResultSource machines = append.machine() == 0 ? null : results;
         if (machines != null) {
             machines.watch(append.session());
         }
@@ -107,7 +119,7 @@ public final class AppendRouter {
 
     /** From this member's own session. */
     public void fromHere(Packet.Append append) {
-        route(append, node.self(), refused -> node.own().refused(refused.refusal()));
+        route(append, node.self(), refused -> ownSession.refused(refused.refusal()));
     }
 
     /** From a member that takes this one for the leader: of its own session, or forwarded for a client. */
@@ -117,8 +129,8 @@ public final class AppendRouter {
 
     /** The leader did not take what this member forwarded. */
     public void refused(Packet.AppendRefused refused) {
-        if (refused.session() == node.own().id()) {
-            node.own().refused(refused.refusal());
+        if (refused.session() == ownSession.id()) {
+            ownSession.refused(refused.refusal());
             return;
         }
         Connection client = attached.get(refused.session());
@@ -136,7 +148,7 @@ public final class AppendRouter {
     }
 
     public void openForClient(Connection connection, Packet.OpenSession open) {
-        Session known = node.sessions().get(open.session());
+        Session known = sessions.get(open.session());
         if (known != null) {
             node.answer(connection, new Packet.SessionOpened(open.requestId(), open.session(), known.openedIndex()));
             return;
@@ -215,7 +227,7 @@ public final class AppendRouter {
 
     /** A client that has many sessions has nothing more under way in this one, or is told nothing more of it. */
     public void detach(long session, Connection connection) {
-        StateMachineRunner machines = node.machines();
+        CommandResultSource machines = results;
         if (attached.remove(session, connection) && machines != null) {
             machines.unwatch(List.of(session));
         }
@@ -233,7 +245,7 @@ public final class AppendRouter {
             }
         });
         gone.forEach(attached::remove);
-        StateMachineRunner machines = node.machines();
+        CommandResultSource machines = results;
         if (machines != null && !gone.isEmpty()) {
             machines.unwatch(gone);
         }
@@ -372,10 +384,10 @@ public final class AppendRouter {
         if (fresh.isEmpty()) {
             return;
         }
-        boolean isOrder = append.machine() == SkipRegistry.TYPE.id();
+        boolean isOrder = append.machine() == MachineRegistry.SKIP_COMMANDS.id();
         String misdirected = isOrder && session.owner() == null
                 ? "Members alone have commands skipped."
-                : node.misdirected(append.machine());
+                : registry.misdirected(append.machine());
         if (misdirected != null) {
             back.accept(refusal(append, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, misdirected), next));
             return;
@@ -417,8 +429,8 @@ public final class AppendRouter {
     }
 
     private void openingRefused(long session, Packet.Refusal refusal) {
-        if (session == node.own().id()) {
-            node.own().refused(refusal);
+        if (session == ownSession.id()) {
+            ownSession.refused(refusal);
             return;
         }
         Opening who = opening.remove(session);
@@ -493,7 +505,7 @@ public final class AppendRouter {
         if (admission != null || !node.leads() || !node.hasAppliedOwnTerm()) {
             return;
         }
-        SessionTable table = node.sessions().copy();
+        SessionTable table = sessions.copy();
         admittedConfigurationIndex = 0;
         admission = current(table);
         takeWhatWaits();

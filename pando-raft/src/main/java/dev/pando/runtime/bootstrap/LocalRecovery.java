@@ -14,6 +14,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.LogOptions;
@@ -85,7 +86,7 @@ public final class LocalRecovery implements Recovery {
             throw new InvalidDataException("Member " + identity.member() + " in " + directory.path() + why
                     + " Recover from the data of another member.");
         }
-        LogStore store = directory.openGroup(MemberBootstrap.GROUP);
+        LogStore store = directory.openGroup(NodeResources.GROUP);
         LocalRecovery recovery = new LocalRecovery(random, directory, identity, store);
         recovery.readAll();
         return recovery;
@@ -154,7 +155,7 @@ public final class LocalRecovery implements Recovery {
         Configuration alone = Configuration.of(new Server(identity.member(), identity.advertised()))
                 .atLevel(level);
         LogEntry entry = LogEntry.encode(
-                MemberBootstrap.GROUP,
+                NodeResources.GROUP,
                 store.lastIndex() + 1,
                 after.term(),
                 log.lastTimeMs(),

@@ -12,6 +12,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
+import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.Environment;
@@ -53,14 +54,12 @@ import org.slf4j.event.Level;
  * together. What fails on the way releases everything.
  */
 public final class MemberBootstrap {
-    public static final long GROUP = 0;
-
     /** Ticks in an election timeout; a heartbeat comes every tenth of one. */
     private static final int ELECTION_TICKS = 20;
 
     private final Environment environment;
     private final RaftOptions options;
-    private final MemberLogger log = new MemberLogger(GROUP);
+    private final MemberLogger log = new MemberLogger(NodeResources.GROUP);
 
     /** What a member that has no state does. */
     public enum Intent {
@@ -125,7 +124,7 @@ public final class MemberBootstrap {
             try {
                 return mend(directory, listen, via, loop);
             } catch (IOException | RuntimeException e) {
-                close(directory, log);
+                DataDirectories.close(directory, log);
                 throw e;
             }
         } catch (IOException e) {
@@ -143,7 +142,7 @@ public final class MemberBootstrap {
             throws IOException {
         Identity identity = directory.identity().orElseThrow();
         log.isOf(identity.member());
-        LogRepair repair = directory.examineGroup(GROUP);
+        LogRepair repair = directory.examineGroup(NodeResources.GROUP);
         Set<String> addresses = new LinkedHashSet<>(via);
         addresses.addAll(identity.admission().via());
         for (Server server : repair.acquaintances()) {
@@ -236,14 +235,14 @@ public final class MemberBootstrap {
             try {
                 Identity identity = identify(directory, intent, advertised, via);
                 log.isOf(identity.member());
-                LogStore store = directory.openGroup(GROUP);
+                LogStore store = directory.openGroup(NodeResources.GROUP);
                 log.isIn(store.recoveredHardState().term());
                 if (!identity.equals(directory.identity().orElseThrow())) {
                     directory.save(identity); // only now: a log that can't be used leaves everything as it was
                 }
                 return assemble(identity, via, directory, store, inbound, incarnation, listening, loops, intent);
             } catch (IOException | RuntimeException e) {
-                close(directory, log);
+                DataDirectories.close(directory, log);
                 throw e;
             }
         } catch (IOException e) {
@@ -282,14 +281,6 @@ public final class MemberBootstrap {
         return intent == Intent.RESUME
                 ? DataDirectory.openExisting(environment.disk(), path, logOptions)
                 : DataDirectory.open(environment.disk(), path, logOptions);
-    }
-
-    public static void close(DataDirectory directory, MemberLogger log) {
-        try {
-            directory.close();
-        } catch (IOException e) {
-            log.say(Level.WARN, e, "The data directory {} could not be closed.", directory.path());
-        }
     }
 
     /** Who the member is: made and synced now; or found on disk, with what is said of it now. */
@@ -370,36 +361,38 @@ public final class MemberBootstrap {
         IdentityStore keeper = new IdentityStore(loops.node, loops.writer, directory, identity, log, loops::diskFailed);
         MemberShutdown release =
                 new MemberShutdown(environment, loops, listening, directory, store, delivery, log, closed);
-        RaftNode node = new RaftNode(new NodeResources(
-                environment,
-                loops.node,
-                loops.writer,
-                loops.reader,
-                loops.snapshots,
-                loops.machines,
-                store,
-                log,
-                coreOptions(),
-                GROUP,
-                identity.member(),
-                incarnation,
-                identity.advertised(),
-                options.priority(),
-                removeSilentMs(),
-                highestLevel(),
-                via,
-                options.maxEntryBytes(),
-                options.joinTimeout().toMillis(),
-                keeper,
-                options.machines(),
-                options.compaction(),
-                options.snapshotBytesPerSecond(),
-                options.isEphemeral() ? 0 : options.scrubBytesPerSecond(),
-                delivery,
-                voting,
-                release,
-                this::backoff));
-        loops.node(node);
+        RaftNode node = new RaftNode(
+                new NodeResources(
+                        environment,
+                        loops.node,
+                        loops.writer,
+                        loops.reader,
+                        loops.snapshots,
+                        loops.machines,
+                        store,
+                        log,
+                        coreOptions(),
+                        NodeResources.GROUP,
+                        identity.member(),
+                        incarnation,
+                        identity.advertised(),
+                        options.priority(),
+                        removeSilentMs(),
+                        highestLevel(),
+                        via,
+                        options.maxEntryBytes(),
+                        options.joinTimeout().toMillis(),
+                        keeper,
+                        options.machines(),
+                        options.compaction(),
+                        options.snapshotBytesPerSecond(),
+                        options.isEphemeral() ? 0 : options.scrubBytesPerSecond(),
+                        loops.delivery,
+                        voting,
+                        release,
+                        this::backoff),
+                delivery);
+        loops.attach(node::fail, node.upkeep()::found, log);
         LocalLog localLog = new LocalLog(
                 node,
                 delivery,

@@ -2,6 +2,7 @@ package dev.pando.runtime.bootstrap;
 
 import dev.pando.ClosedException;
 import dev.pando.RaftException;
+import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
@@ -97,7 +98,7 @@ final class MemberShutdown implements NodeResources.Ending {
         } catch (IOException e) {
             lines.say(Level.WARN, e, "The log in {} could not be closed in order.", directory.path());
         } finally {
-            MemberBootstrap.close(directory, lines);
+            DataDirectories.close(directory, lines);
         }
     }
 }

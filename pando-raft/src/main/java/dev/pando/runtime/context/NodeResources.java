@@ -8,7 +8,6 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
-import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.storage.LogStore;
 import dev.pando.transport.Backoff;
 import java.util.List;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param compactionPolicy when the machines' log is compacted
  * @param snapshotBytesPerSecond how fast snapshots are given to others; 0 for as fast as can be
  * @param scrubBytesPerSecond how fast what is stored is read to find damage; 0 for never
- * @param delivery to those who listen
+ * @param callbackLoop runs the application's listeners and callbacks
  * @param voting completes when the member is known to be a voter
  * @param ending what happens when the node has stopped
  * @param backoffs how long to wait before connecting again
@@ -66,10 +65,13 @@ public record NodeResources(
         CompactionPolicy compactionPolicy,
         long snapshotBytesPerSecond,
         long scrubBytesPerSecond,
-        EntryDispatcher delivery,
+        EventLoop callbackLoop,
         CompletableFuture<Void> voting,
         Ending ending,
         Supplier<Backoff> backoffs) {
+
+    /** The id of the only Raft group that a member runs. */
+    public static final long GROUP = 0;
 
     /** What happens when a node has stopped. Called on its loop. */
     public interface Ending {

@@ -5,15 +5,14 @@ import dev.pando.RaftException;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.runtime.node.RaftNode;
 import dev.pando.transport.Packet;
 import java.util.Optional;
 
 /** Why a node does not carry requests out, and who might. Owned by its loop. */
 public final class Rejections {
-    private final RaftNode node;
+    private final NodeContext node;
 
-    public Rejections(RaftNode node) {
+    public Rejections(NodeContext node) {
         this.node = node;
     }
 

@@ -2,8 +2,9 @@ package dev.pando.runtime.env;
 
 import dev.pando.StorageFailedException;
 import dev.pando.internal.EventLoop;
-import dev.pando.runtime.node.RaftNode;
 import java.io.IOException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -16,7 +17,9 @@ public final class MemberLoops {
     public final EventLoop filler;
     public final EventLoop snapshots;
     public final EventLoop machines;
-    private volatile @Nullable RaftNode owner;
+    private volatile @Nullable Owner owner;
+
+    private record Owner(Consumer<Throwable> fail, BiConsumer<IOException, Runnable> unreadable, MemberLogger log) {}
 
     /** @param withMachines whether machines are to run, which have a loop of their own then */
     public MemberLoops(Environment environment, String name, boolean withMachines) {
@@ -29,21 +32,27 @@ public final class MemberLoops {
         this.machines = withMachines ? environment.loop(name + "-machines", this::broke) : snapshots;
     }
 
-    public void node(RaftNode node) {
-        owner = node;
+    /**
+     * Connects the loops to their node. Failures before this call are ignored.
+     *
+     * @param fail stops the member; called on the node's loop
+     * @param unreadable receives a failed read and its retry
+     */
+    public void attach(Consumer<Throwable> fail, BiConsumer<IOException, Runnable> unreadable, MemberLogger log) {
+        owner = new Owner(fail, unreadable, log);
     }
 
     /** A broken invariant stops the member, with what it knew. */
     private void broke(Throwable failure) {
-        RaftNode broken = owner;
+        Owner broken = owner;
         if (broken != null) {
-            node.execute(() -> broken.fail(failure));
+            node.execute(() -> broken.fail().accept(failure));
         }
     }
 
     /** That harms nobody but the program. */
     public void userCodeBroke(Throwable failure) {
-        RaftNode caller = owner;
+        Owner caller = owner;
         if (caller != null) {
             caller.log().say(Level.WARN, failure, "What the program does when it is called back has failed.");
         }
@@ -55,9 +64,9 @@ public final class MemberLoops {
 
     /** Something that is stored could not be read: see {@code RepairCoordinator#found}. */
     public void unreadable(IOException failure, Runnable again) {
-        RaftNode reader = owner;
+        Owner reader = owner;
         if (reader != null) {
-            reader.upkeep().found(failure, again);
+            reader.unreadable().accept(failure, again);
         }
     }
 

@@ -4,7 +4,7 @@ import dev.pando.core.Event;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.peer.PeerConnections;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +16,13 @@ public final class LeaderPriorityMonitor {
     /** For how long a leader leads at least: a preferred one that fails as soon as it leads costs no more elections than that. */
     private static final int PATIENCE_ELECTION_TIMEOUTS = 5;
 
-    private final RaftNode node;
+    private final NodeContext node;
     private final PeerConnections links;
 
     /** For how long it has led, or has not tried. */
     private int ticks;
 
-    public LeaderPriorityMonitor(RaftNode node, PeerConnections links) {
+    public LeaderPriorityMonitor(NodeContext node, PeerConnections links) {
         this.node = node;
         this.links = links;
     }

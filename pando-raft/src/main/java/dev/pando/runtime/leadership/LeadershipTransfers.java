@@ -3,7 +3,7 @@ package dev.pando.runtime.leadership;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class LeadershipTransfers {
     /** An election timeout for the target to take over, and one or two to elect somebody else if it fails. */
     private static final int PATIENCE_ELECTION_TIMEOUTS = 3;
 
-    private final RaftNode node;
+    private final NodeContext node;
     private final List<Pending> pending = new ArrayList<>();
     private long now;
 
@@ -57,7 +57,7 @@ public final class LeadershipTransfers {
         }
     }
 
-    public LeadershipTransfers(RaftNode node) {
+    public LeadershipTransfers(NodeContext node) {
         this.node = node;
     }
 

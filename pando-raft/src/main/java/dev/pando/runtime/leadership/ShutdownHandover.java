@@ -2,7 +2,10 @@ package dev.pando.runtime.leadership;
 
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.append.MemberSession;
+import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.transport.Packet;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -12,19 +15,26 @@ import org.jspecify.annotations.Nullable;
  * wait for longer than one would take, nor where nobody can take over. Owned by the node's loop.
  */
 public final class ShutdownHandover {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final MemberSession ownSession;
+    private final LeaderRequests leaderRequests;
+    private final PeerConnections peers;
     private int ticksLeft;
     private boolean isHandingOver;
 
-    public ShutdownHandover(RaftNode node) {
+    public ShutdownHandover(
+            NodeContext node, MemberSession ownSession, LeaderRequests leaderRequests, PeerConnections peers) {
         this.node = node;
+        this.ownSession = ownSession;
+        this.leaderRequests = leaderRequests;
+        this.peers = peers;
         this.ticksLeft = node.electionTicks();
     }
 
     /** Stops the node, now or soon. */
     public void begin() {
         if (successor() != null) {
-            node.own().refuseMore("The member is closing.");
+            ownSession.refuseMore("The member is closing.");
         }
         proceed();
     }
@@ -39,13 +49,13 @@ public final class ShutdownHandover {
 
     private void proceed() {
         MemberId successor = isHandingOver ? node.core().transferTarget() : successor();
-        boolean isLost = successor != null && !node.links().isOpen(successor);
+        boolean isLost = successor != null && !peers.isOpen(successor);
         if (isLost || (successor == null && !isHandingOver)) {
             node.stop(null);
-        } else if (!isHandingOver && node.own().isIdle()) {
+        } else if (!isHandingOver && ownSession.isIdle()) {
             isHandingOver = true;
             Packet.Transfer request = new Packet.Transfer(node.nextRequestId(), successor, false);
-            node.requests().handle(request, answer -> node.stop(null)); // when it leads, or does not
+            leaderRequests.handle(request, answer -> node.stop(null)); // when it leads, or does not
         }
     }
 
@@ -54,8 +64,8 @@ public final class ShutdownHandover {
         return !node.leads()
                 ? null
                 : node.core().followers().stream()
-                        .filter(follower -> node.configuration().isVoter(follower.member())
-                                && node.links().isOpen(follower.member()))
+                        .filter(follower ->
+                                node.configuration().isVoter(follower.member()) && peers.isOpen(follower.member()))
                         .max(Comparator.comparingLong(FollowerStatus::matchIndex))
                         .map(FollowerStatus::member)
                         .orElse(null);

@@ -2,14 +2,14 @@ package dev.pando.runtime.leadership;
 
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
 
 /**
  * Has a leader hand leadership over whose disk makes no progress while the others' do (D7): it would only hold its callers up, and keep in
  * memory what it can't write. Where nobody gets on without it, it stays. Owned by the node's loop.
  */
 public final class StalledLeaderMonitor {
-    private final RaftNode node;
+    private final NodeContext node;
 
     /** When the disk was asked for what it is at: which write it is. */
     private long sinceNanos;
@@ -28,7 +28,7 @@ public final class StalledLeaderMonitor {
 
     private boolean isNeeded;
 
-    public StalledLeaderMonitor(RaftNode node) {
+    public StalledLeaderMonitor(NodeContext node) {
         this.node = node;
         this.committedNanos = node.loop().nanoTime();
         this.againNanos = committedNanos;

@@ -20,10 +20,10 @@ import dev.pando.runtime.append.PendingAppend;
 import dev.pando.runtime.append.PendingBytesLimiter;
 import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.append.PendingPayload;
+import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.log.EntryPublisher;
 import dev.pando.runtime.node.RaftNode;
-import dev.pando.runtime.repair.RepairCoordinator;
 import dev.pando.storage.LogStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -297,7 +297,7 @@ public final class LocalLog implements Log {
 
     @Override
     public Optional<Snapshot> snapshot() {
-        return LocalSnapshot.open(store, damage -> node.upkeep().found(damage, RepairCoordinator.IT_IS_TOLD));
+        return LocalSnapshot.open(store, damage -> node.upkeep().found(damage, CorruptionListener.APPLICATION_RETRIES));
     }
 
     @Override

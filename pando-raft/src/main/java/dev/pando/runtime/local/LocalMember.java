@@ -109,7 +109,7 @@ public final class LocalMember implements Member {
     @Override
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
         StateMachineRunner host = node.machines();
-        if (host == null || !node.isRegistered(type)) {
+        if (host == null || !node.registry().isRegistered(type)) {
             throw new IllegalArgumentException("Member " + self + " has no machine '" + type.name()
                     + "': register it with RaftOptions.machine, on all members, before they start.");
         }

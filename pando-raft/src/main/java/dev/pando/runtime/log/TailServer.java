@@ -2,7 +2,8 @@ package dev.pando.runtime.log;
 
 import dev.pando.CompactedException;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -20,15 +21,17 @@ public final class TailServer {
     /** To learn where the log ends: spread over an election timeout. */
     private static final int ATTEMPTS = 20;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final LeaderRequests leaderRequests;
     private final EntryDispatcher delivery;
     private final long group;
 
     // Looked up by identity, never walked.
     private final IdentityHashMap<Connection, Map<Long, Tailing>> tails = new IdentityHashMap<>();
 
-    public TailServer(RaftNode node, EntryDispatcher delivery, long group) {
+    public TailServer(NodeContext node, LeaderRequests leaderRequests, EntryDispatcher delivery, long group) {
         this.node = node;
+        this.leaderRequests = leaderRequests;
         this.delivery = delivery;
         this.group = group;
     }
@@ -61,7 +64,7 @@ public final class TailServer {
      * Where no leader answers, it is what this member has.
      */
     private void askForEnd(Tailing tailing, int attempts) {
-        node.requests().handle(new Packet.ReadIndex(node.nextRequestId(), false, false), answer -> {
+        leaderRequests.handle(new Packet.ReadIndex(node.nextRequestId(), false, false), answer -> {
             if (answer instanceof Packet.ReadIndexReply reply) {
                 tailing.begin(reply.index());
             } else if (attempts == 0 || node.isStopped()) {

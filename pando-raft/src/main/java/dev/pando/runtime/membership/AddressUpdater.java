@@ -1,7 +1,9 @@
 package dev.pando.runtime.membership;
 
 import dev.pando.core.membership.Server;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.transport.Packet;
 
 /**
@@ -9,7 +11,10 @@ import dev.pando.transport.Packet;
  * through others in turn, again and again until it has. Owned by the node's loop.
  */
 public final class AddressUpdater {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final MembershipLifecycle lifecycle;
+    private final ProtocolLevelManager levels;
+    private final LeaderRequests leaderRequests;
     private boolean isAsking;
     private int pauseTicks;
     private String complaint = "";
@@ -17,12 +22,19 @@ public final class AddressUpdater {
     /** How often it has asked. */
     private int attempts;
 
-    public AddressUpdater(RaftNode node) {
+    public AddressUpdater(
+            NodeContext node,
+            MembershipLifecycle lifecycle,
+            ProtocolLevelManager levels,
+            LeaderRequests leaderRequests) {
+        this.lifecycle = lifecycle;
+        this.levels = levels;
+        this.leaderRequests = leaderRequests;
         this.node = node;
     }
 
     public void tick() {
-        if (isAsking || node.tenure().isWhereItIsKnown()) {
+        if (isAsking || lifecycle.isWhereItIsKnown()) {
             return;
         }
         if (pauseTicks > 0) {
@@ -33,14 +45,12 @@ public final class AddressUpdater {
         attempts++;
         Server here = new Server(node.self(), node.advertised());
         if (attempts % 2 == 1) {
-            int highestLevel = node.level().highest();
-            node.requests()
-                    .handle(
-                            new Packet.Join(node.nextRequestId(), here, false, null, highestLevel, false),
-                            this::answered);
+            int highestLevel = levels.highest();
+            leaderRequests.handle(
+                    new Packet.Join(node.nextRequestId(), here, false, null, highestLevel, false), this::answered);
         } else {
             // The leader may have moved too, and neither reach this member nor be reached: others know where it is.
-            node.requests().joinThroughAnybody(here, attempts / 2, this::answered);
+            leaderRequests.joinThroughAnybody(here, attempts / 2, this::answered);
         }
     }
 

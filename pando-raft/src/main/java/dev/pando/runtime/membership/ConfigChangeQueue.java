@@ -7,7 +7,10 @@ import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.peer.IncarnationRegistry;
+import dev.pando.runtime.peer.PeerDialer;
+import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -25,7 +28,10 @@ public final class ConfigChangeQueue {
     /** How long a change may wait for new voters to catch up while others wait for it. */
     private static final int PATIENCE_ELECTION_TIMEOUTS = 2;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final ProtocolLevelManager levels;
+    private final IncarnationRegistry incarnations;
+    private final PeerDialer dialer;
     private final ArrayDeque<Wish> waiting = new ArrayDeque<>();
 
     /** The first of {@link #waiting} has been put to the rules, and they have not answered. */
@@ -64,7 +70,11 @@ public final class ConfigChangeQueue {
         }
     }
 
-    public ConfigChangeQueue(RaftNode node) {
+    public ConfigChangeQueue(
+            NodeContext node, ProtocolLevelManager levels, IncarnationRegistry incarnations, PeerDialer dialer) {
+        this.levels = levels;
+        this.incarnations = incarnations;
+        this.dialer = dialer;
         this.node = node;
     }
 
@@ -179,9 +189,9 @@ public final class ConfigChangeQueue {
 
     /** Why a server can't be let in, whatever the rules say; null if it can. */
     private Packet.@Nullable Refusal refusal(Packet.Join join) {
-        int level = node.level().now();
+        int level = levels.now();
         if (join.highestLevel() < level) { // whom it has asked may not have heard of the level
-            boolean isFinal = join.highestLevel() < node.level().committed();
+            boolean isFinal = join.highestLevel() < levels.committed();
             return new Packet.Refusal(
                     isFinal ? Packet.Refusal.Code.INVALID : Packet.Refusal.Code.BUSY,
                     null,
@@ -212,7 +222,7 @@ public final class ConfigChangeQueue {
     private void readdress(Wish wish, Server moved) {
         asked = true;
         refusedForNow = false;
-        node.probe(moved, answer -> {
+        dialer.probe(moved, answer -> {
             if (!isFirst(wish)) {
                 return;
             }
@@ -220,7 +230,7 @@ public final class ConfigChangeQueue {
             if (incarnation == null) {
                 asked = false;
                 refuseFirst(wish, isNotThere(moved, answer.detail()));
-            } else if (node.processes().isAnother(moved.id(), incarnation)) {
+            } else if (incarnations.isAnother(moved.id(), incarnation)) {
                 asked = false;
                 refuseFirst(wish, isElsewhereToo(moved));
             } else {

@@ -3,7 +3,10 @@ package dev.pando.runtime.membership;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.peer.PeerDialer;
+import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.storage.directory.Admission;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
@@ -22,7 +25,11 @@ import org.jspecify.annotations.Nullable;
  * again until the member belongs to the cluster or is closed. Saying it twice does no harm. Owned by the node's loop.
  */
 final class JoinProcedure {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeResources parts;
+    private final MembershipLifecycle lifecycle;
+    private final ProtocolLevelManager levels;
+    private final PeerDialer dialer;
     private final Admission admission;
 
     /** Whom to ask next; when it is empty, all of them once more. */
@@ -35,10 +42,20 @@ final class JoinProcedure {
     private final Backoff backoff;
     private boolean done;
 
-    JoinProcedure(RaftNode node, Admission admission) {
+    JoinProcedure(
+            NodeContext node,
+            NodeResources parts,
+            MembershipLifecycle lifecycle,
+            ProtocolLevelManager levels,
+            PeerDialer dialer,
+            Admission admission) {
         this.node = node;
+        this.parts = parts;
+        this.lifecycle = lifecycle;
+        this.levels = levels;
+        this.dialer = dialer;
         this.admission = admission;
-        this.backoff = node.backoff();
+        this.backoff = parts.backoff();
     }
 
     void begin() {
@@ -66,7 +83,7 @@ final class JoinProcedure {
     }
 
     private void askNext() {
-        if (done || node.tenure().hasJoined()) {
+        if (done || lifecycle.hasJoined()) {
             return;
         }
         if (next.isEmpty()) {
@@ -109,7 +126,7 @@ final class JoinProcedure {
 
         void begin() {
             // No member yet, but one that has to agree with the others on its options.
-            connection = node.connect(address, node.hello(null, null), this);
+            connection = dialer.connect(address, dialer.hello(null, null), this);
             patience = node.loop()
                     .schedule(node.electionTimeoutNanos() * 10, () -> fail("It did not answer in time.", null));
         }
@@ -141,8 +158,11 @@ final class JoinProcedure {
                 return;
             }
             // Known before the request is sent, so that the leader's connection is welcome.
-            node.becomePartOf(
-                    welcome.cluster(), () -> ask(opened), full -> fail(String.valueOf(full.getMessage()), null));
+            parts.identity()
+                    .becomePartOf(
+                            welcome.cluster(),
+                            () -> ask(opened),
+                            full -> fail(String.valueOf(full.getMessage()), null));
         }
 
         private void ask(Connection opened) {
@@ -155,7 +175,7 @@ final class JoinProcedure {
                                 self,
                                 admission.isReplica(),
                                 admission.replaced(),
-                                node.level().highest(),
+                                levels.highest(),
                                 false));
             }
         }
@@ -171,7 +191,7 @@ final class JoinProcedure {
                 Packet.Refusal refusal = refused.refusal();
                 if (refusal.code() == Packet.Refusal.Code.INVALID) {
                     end();
-                    node.tenure().joinRefused(address + ": " + refusal.detail());
+                    lifecycle.joinRefused(address + ": " + refusal.detail());
                 } else {
                     fail(refusal.detail(), refusal.leader());
                 }
@@ -183,7 +203,7 @@ final class JoinProcedure {
             boolean isFinal = reason.refusal() == Verdict.Code.OPTIONS || reason.refusal() == Verdict.Code.LEVEL;
             if (isFinal && !over) {
                 end();
-                node.tenure().joinRefused(address + ": " + reason.detail());
+                lifecycle.joinRefused(address + ": " + reason.detail());
             } else {
                 fail(reason.detail(), null);
             }

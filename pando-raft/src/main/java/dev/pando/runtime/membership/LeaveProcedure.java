@@ -6,7 +6,9 @@ import dev.pando.RaftException;
 import dev.pando.core.Event;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.append.MemberSession;
+import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * and again until then. Owned by the node's loop.
  */
 final class LeaveProcedure {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final MembershipLifecycle lifecycle;
+    private final MemberSession ownSession;
+    private final LeaderRequests leaderRequests;
     private final CompletableFuture<Void> future = new CompletableFuture<>();
 
     /** Gives up then. */
@@ -32,8 +37,16 @@ final class LeaveProcedure {
 
     private @Nullable String lastTrouble;
 
-    LeaveProcedure(RaftNode node, long patienceTicks) {
+    LeaveProcedure(
+            NodeContext node,
+            MembershipLifecycle lifecycle,
+            MemberSession ownSession,
+            LeaderRequests leaderRequests,
+            long patienceTicks) {
         this.node = node;
+        this.lifecycle = lifecycle;
+        this.ownSession = ownSession;
+        this.leaderRequests = leaderRequests;
         this.untilTick = patienceTicks;
         this.transferTicksLeft = 2 * node.electionTicks();
     }
@@ -64,7 +77,7 @@ final class LeaveProcedure {
         if (over || asking) {
             return;
         }
-        if (!drained && !node.own().isIdle()) {
+        if (!drained && !ownSession.isIdle()) {
             return;
         }
         drained = true;
@@ -81,9 +94,9 @@ final class LeaveProcedure {
             return;
         }
         asking = true;
-        node.tenure().asksToLeave();
+        lifecycle.asksToLeave();
         Reconfiguration removal = Reconfiguration.of(new Change.Remove(node.self()));
-        node.requests().handle(new Packet.Reconfigure(node.nextRequestId(), removal, false), this::answered);
+        leaderRequests.handle(new Packet.Reconfigure(node.nextRequestId(), removal, false), this::answered);
     }
 
     private void answered(Packet answer) {
@@ -93,7 +106,7 @@ final class LeaveProcedure {
         }
         if (answer instanceof Packet.Reconfigured) {
             over = true;
-            node.tenure().left();
+            lifecycle.left();
         } else if (answer instanceof Packet.Refused refused) {
             lastTrouble = refused.refusal().detail();
             if (refused.refusal().code() == Packet.Refusal.Code.INVALID) {
@@ -104,6 +117,6 @@ final class LeaveProcedure {
 
     private void fail(RaftException cause) {
         over = true;
-        node.tenure().departureFailed(this, cause);
+        lifecycle.departureFailed(this, cause);
     }
 }

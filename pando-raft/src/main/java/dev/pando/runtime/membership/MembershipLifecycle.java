@@ -5,9 +5,14 @@ import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.append.MemberSession;
+import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.leadership.ShutdownHandover;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.runtime.peer.PeerDialer;
+import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.storage.directory.Admission;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +23,12 @@ public final class MembershipLifecycle {
     /** For so many election timeouts a member whose removal is committed may get no nearer to applying it. */
     private static final int STUCK_ELECTION_TIMEOUTS = 10;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final MemberSession ownSession;
+    private final LeaderRequests leaderRequests;
+    private final PeerConnections peers;
+    private final ProtocolLevelManager levels;
+    private final PeerDialer dialer;
     private final NodeResources parts;
     private volatile @Nullable JoinProcedure joiner;
     private @Nullable LeaveProcedure departure;
@@ -37,8 +47,20 @@ public final class MembershipLifecycle {
 
     private volatile boolean hasAskedToLeave;
 
-    public MembershipLifecycle(RaftNode node, NodeResources parts) {
+    public MembershipLifecycle(
+            NodeContext node,
+            NodeResources parts,
+            MemberSession ownSession,
+            LeaderRequests leaderRequests,
+            PeerConnections peers,
+            ProtocolLevelManager levels,
+            PeerDialer dialer) {
         this.node = node;
+        this.ownSession = ownSession;
+        this.leaderRequests = leaderRequests;
+        this.peers = peers;
+        this.levels = levels;
+        this.dialer = dialer;
         this.parts = parts;
     }
 
@@ -58,7 +80,7 @@ public final class MembershipLifecycle {
 
     /** Asks to be let in, until it is. */
     public void join(Admission admission) {
-        JoinProcedure asking = new JoinProcedure(node, admission);
+        JoinProcedure asking = new JoinProcedure(node, parts, this, levels, dialer, admission);
         joiner = asking;
         asking.begin();
     }
@@ -129,10 +151,11 @@ public final class MembershipLifecycle {
         if (underWay != null) {
             return underWay.future();
         }
-        LeaveProcedure begun = new LeaveProcedure(node, parts.joinTimeoutMs() / node.tickMs());
+        LeaveProcedure begun =
+                new LeaveProcedure(node, this, ownSession, leaderRequests, parts.joinTimeoutMs() / node.tickMs());
         departure = begun;
         hasAskedToLeave = false;
-        node.own().refuseMore("The member is leaving its cluster.");
+        ownSession.refuseMore("The member is leaving its cluster.");
         begun.proceed();
         return begun.future();
     }
@@ -152,8 +175,8 @@ public final class MembershipLifecycle {
 
     void departureFailed(LeaveProcedure failed, RaftException cause) {
         departure = null;
-        node.own().takeMore();
-        parts.delivery().loop().execute(() -> failed.future().completeExceptionally(cause));
+        ownSession.takeMore();
+        parts.callbackLoop().execute(() -> failed.future().completeExceptionally(cause));
     }
 
     /** The removal that this member asked for has committed. Whoever asked hears of it before the member stops. */
@@ -164,7 +187,7 @@ public final class MembershipLifecycle {
         hasLeft = true;
         parts.identity().removed();
         CompletableFuture<Void> future = departure == null ? new CompletableFuture<>() : departure.future();
-        parts.delivery().loop().execute(() -> {
+        parts.callbackLoop().execute(() -> {
             future.complete(null);
             node.loop().execute(() -> node.stop(null));
         });
@@ -195,7 +218,7 @@ public final class MembershipLifecycle {
     /** Its owner closes it: it stops, after it has handed leadership over where it can. */
     public void retire() {
         if (!node.isStopped() && retirement == null) {
-            retirement = new ShutdownHandover(node);
+            retirement = new ShutdownHandover(node, ownSession, leaderRequests, peers);
             retirement.begin();
         }
     }

@@ -4,7 +4,7 @@ import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * that come to nothing. The rules refuse what would cost the quorum. Owned by the node's loop.
  */
 public final class UnresponsiveMemberRemover {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final ConfigChangeQueue configChanges;
 
     /** 0 for never. */
     private final long patienceTicks;
@@ -38,8 +39,10 @@ public final class UnresponsiveMemberRemover {
     private int pauseTicks;
     private String complaint = "";
 
-    public UnresponsiveMemberRemover(RaftNode node, long patienceMs, long learnerPatienceMs) {
+    public UnresponsiveMemberRemover(
+            NodeContext node, ConfigChangeQueue configChanges, long patienceMs, long learnerPatienceMs) {
         this.node = node;
+        this.configChanges = configChanges;
         this.patienceTicks = patienceMs / node.tickMs();
         this.learnerPatienceTicks = learnerPatienceMs / node.tickMs();
     }
@@ -62,13 +65,10 @@ public final class UnresponsiveMemberRemover {
         if (removal != null) {
             isAsking = true;
             node.log().warn("Member {} {}, and is removed.", removal.member().brief(), removal.reason());
-            node.membership()
-                    .reconfigure(
-                            new Packet.Reconfigure(
-                                    node.nextRequestId(),
-                                    Reconfiguration.of(new Change.Remove(removal.member())),
-                                    false),
-                            this::answered);
+            configChanges.reconfigure(
+                    new Packet.Reconfigure(
+                            node.nextRequestId(), Reconfiguration.of(new Change.Remove(removal.member())), false),
+                    this::answered);
         }
     }
 

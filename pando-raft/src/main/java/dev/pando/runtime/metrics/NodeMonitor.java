@@ -7,10 +7,9 @@ import dev.pando.core.Role;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLogger;
-import dev.pando.runtime.node.RaftNode;
-import dev.pando.runtime.node.StatusPublisher;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageFullException;
 import java.util.List;
@@ -22,7 +21,10 @@ import org.slf4j.event.Level;
  * in the log, and to the Flight Recorder. Owned by the node's loop, but for what its parts say of other threads.
  */
 public final class NodeMonitor {
-    private final RaftNode node;
+    /** The state that a leader reports for an unresponsive member. */
+    public static final String UNREACHABLE = "unreachable";
+
+    private final NodeContext node;
     private final NodeMetrics measurements;
     private final EventHistory chronicle;
     private final EventRecorder recorder;
@@ -35,18 +37,17 @@ public final class NodeMonitor {
     /** Read by any thread that says something. */
     private volatile long term;
 
-    public NodeMonitor(RaftNode node, NodeResources parts) {
+    public NodeMonitor(NodeContext node, NodeResources parts) {
         this.node = node;
         this.measurements =
                 new NodeMetrics(parts.loop(), parts.store(), parts.environment().transport());
-        this.chronicle =
-                new EventHistory(measurements::uptimeMs, parts.delivery().loop());
+        this.chronicle = new EventHistory(measurements::uptimeMs, parts.callbackLoop());
         this.recorder = EventRecorder.of(parts.self().brief(), parts.group());
         this.log = parts.log();
         this.writeTimes = new WriteLatencyTracker(parts.writerLoop(), measurements.writes(), recorder);
         this.commitTimes = new CommitLatencyTracker(parts.loop(), measurements.commits(), recorder);
-        this.slowDisk = new SlowDiskMonitor(node);
-        this.fullDisk = new FullDiskMonitor(node);
+        this.slowDisk = new SlowDiskMonitor(node, this);
+        this.fullDisk = new FullDiskMonitor(node, this);
     }
 
     /** Something has happened that people want to know. */
@@ -110,10 +111,10 @@ public final class NodeMonitor {
             return;
         }
         for (Status.MemberStatus member : now) {
-            boolean isSilent = member.state().equals(StatusPublisher.UNREACHABLE);
+            boolean isSilent = member.state().equals(UNREACHABLE);
             boolean wasSilent = former.stream()
                     .anyMatch(then ->
-                            then.id().equals(member.id()) && then.state().equals(StatusPublisher.UNREACHABLE));
+                            then.id().equals(member.id()) && then.state().equals(UNREACHABLE));
             if (isSilent != wasSilent) {
                 String who = "Member " + member.id().brief() + " at " + member.address();
                 note(

@@ -2,7 +2,7 @@ package dev.pando.runtime.metrics;
 
 import dev.pando.MemberEvent;
 import dev.pando.internal.LogThrottle;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
 
 /**
  * Notices that the disk takes long: longer than half an election timeout for a write, which costs a leader its followers'
@@ -12,12 +12,14 @@ final class SlowDiskMonitor {
     /** So long after the last slow write the next one is news again. */
     private static final long FORGIVEN_NANOS = 10 * 60_000_000_000L;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeMonitor monitor;
     private final LogThrottle reminder;
     private long lastNanos;
 
-    SlowDiskMonitor(RaftNode node) {
+    SlowDiskMonitor(NodeContext node, NodeMonitor monitor) {
         this.node = node;
+        this.monitor = monitor;
         this.reminder = new LogThrottle(node.loop());
     }
 
@@ -32,11 +34,10 @@ final class SlowDiskMonitor {
         }
         lastNanos = now;
         if (reminder.isDue()) {
-            node.observation()
-                    .note(
-                            MemberEvent.Kind.SLOW_DISK,
-                            null,
-                            "A write to the disk has been under way for " + nanos / 1_000_000 + " ms.");
+            monitor.note(
+                    MemberEvent.Kind.SLOW_DISK,
+                    null,
+                    "A write to the disk has been under way for " + nanos / 1_000_000 + " ms.");
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.pando.runtime.node;
 
 import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.leadership.LeadershipTransfers;
 import dev.pando.runtime.read.ReadIndexBatcher;
 import dev.pando.runtime.read.ReadIndexHandler;
@@ -18,7 +19,7 @@ import java.util.function.Predicate;
  * member itself, from clients and joiners, or from members that forward them; a member that does not lead forwards them
  * one hop. Owned by the node's loop.
  */
-public final class LeaderRequestRouter {
+public final class LeaderRequestRouter implements LeaderRequests {
     private final RaftNode node;
     private final LeadershipTransfers transfers;
     private final ReadIndexHandler reads;
@@ -47,7 +48,7 @@ public final class LeaderRequestRouter {
         this.byLease = readQuestions(true);
     }
 
-    /** Carries a request out, or has the leader do it; the reply carries the request's id. */
+    @Override
     public void handle(Packet request, Consumer<Packet> reply) {
         if (request instanceof Packet.ReadIndex read) {
             if (read.forwarded()) {
@@ -203,11 +204,7 @@ public final class LeaderRequestRouter {
         }
     }
 
-    /**
-     * Has another member, whichever is connected, ask the leader to let a server in: that may be nowhere where this one looks.
-     *
-     * @param turn which one
-     */
+    @Override
     public void joinThroughAnybody(Server server, int turn, Consumer<Packet> reply) {
         send(
                 node.nextRequestId(),

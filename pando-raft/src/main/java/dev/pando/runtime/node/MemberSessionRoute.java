@@ -39,7 +39,7 @@ final class MemberSessionRoute implements MemberSession.Route {
     @Override
     public void complete(List<Runnable> completions) {
         if (!completions.isEmpty()) {
-            parts.delivery().loop().execute(() -> completions.forEach(Runnable::run));
+            parts.callbackLoop().execute(() -> completions.forEach(Runnable::run));
         }
     }
 }

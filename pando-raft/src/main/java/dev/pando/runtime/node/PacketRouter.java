@@ -38,7 +38,7 @@ final class PacketRouter {
         this.links = links;
         this.appends = appends;
         this.tails = tails;
-        this.queries = new QueryHandler(node);
+        this.queries = new QueryHandler(node, node.registry(), node.machines(), node.requests());
         this.storedReads = storedReads;
     }
 

@@ -40,7 +40,7 @@ final class PeerWiring implements PeerConnections.Wiring {
 
     @Override
     public Connection connect(MemberId member, String address, ConnectionHandler handler) {
-        return node.connect(address, node.hello(parts.self(), member), handler);
+        return node.dialer().connect(address, node.dialer().hello(parts.self(), member), handler);
     }
 
     @Override

@@ -2,10 +2,8 @@ package dev.pando.runtime.node;
 
 import dev.pando.ClosedException;
 import dev.pando.InvalidDataException;
-import dev.pando.MachineType;
 import dev.pando.MachinesStatus;
 import dev.pando.RaftException;
-import dev.pando.RegisteredMachine;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.RaftCore;
@@ -20,13 +18,14 @@ import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.append.AppendRouter;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.append.MemberSession;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.env.CoreObserver;
@@ -36,15 +35,16 @@ import dev.pando.runtime.leadership.LeaderPriorityMonitor;
 import dev.pando.runtime.leadership.StalledLeaderMonitor;
 import dev.pando.runtime.log.Applier;
 import dev.pando.runtime.log.AsyncLogWriter;
+import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.log.TailServer;
 import dev.pando.runtime.membership.AddressUpdater;
 import dev.pando.runtime.membership.ConfigChangeQueue;
 import dev.pando.runtime.membership.MembershipLifecycle;
 import dev.pando.runtime.membership.UnresponsiveMemberRemover;
 import dev.pando.runtime.metrics.NodeMonitor;
-import dev.pando.runtime.peer.AddressProbe;
 import dev.pando.runtime.peer.IncarnationRegistry;
 import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.runtime.repair.RepairCoordinator;
 import dev.pando.runtime.repair.RepairRequestHandler;
@@ -52,13 +52,10 @@ import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.SnapshotInstaller;
+import dev.pando.runtime.snapshot.SnapshotListener;
 import dev.pando.runtime.snapshot.SnapshotRouter;
-import dev.pando.runtime.statemachine.SkipRegistry;
 import dev.pando.runtime.statemachine.StateMachineRunner;
-import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
-import dev.pando.transport.ConnectionHandler;
-import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.List;
@@ -74,7 +71,7 @@ import org.jspecify.annotations.Nullable;
  * that stands in classes of their own, which it calls and which call it, all on its loop: {@link PacketRouter},
  * {@link AppendRouter}, {@link LeaderRequestRouter}, {@link ConfigChangeQueue}, {@link MembershipLifecycle}, {@link PeerConnections}, {@link Applier}, {@link AsyncLogWriter}.
  */
-public final class RaftNode {
+public final class RaftNode implements NodeContext, SnapshotListener {
     /** So many times as long as joining may take, a learner may get no further before it is removed. */
     private static final long LEARNERS_JOIN_TIMEOUTS = 10;
 
@@ -83,6 +80,9 @@ public final class RaftNode {
 
     private final NodeResources parts;
     private final EventLoop loop;
+    private final EntryDispatcher delivery;
+    private final MachineRegistry registry;
+    private final PeerDialer dialer;
     private final RaftCore core;
     private final NodeMonitor observation;
     private final SessionTable sessions = new SessionTable();
@@ -126,8 +126,10 @@ public final class RaftNode {
     /** Of what is committed by the {@link Ready} that is carried out: see {@link #isAwaitedElsewhere}. */
     private boolean isCommitAwaited = true;
 
-    public RaftNode(NodeResources parts) {
+    public RaftNode(NodeResources parts, EntryDispatcher delivery) {
         this.parts = parts;
+        this.delivery = delivery;
+        this.registry = new MachineRegistry(parts.machines());
         this.loop = parts.loop();
         this.core = new RaftCore(
                 parts.coreOptions(),
@@ -148,33 +150,36 @@ public final class RaftNode {
                 this::persisted,
                 this::send,
                 this::storageFailed);
-        this.upkeep = new RepairCoordinator(this, parts);
+        this.links = new PeerConnections(new PeerWiring(this, parts), processes);
+        this.level = new ProtocolLevelManager(this, links, parts.highestLevel());
+        this.dialer = new PeerDialer(this, parts, level);
+        this.upkeep = new RepairCoordinator(this, parts, observation, dialer, this, this::machines);
         this.applier =
                 new Applier(loop, parts.readerLoop(), parts.store(), core::durableIndex, this::applied, upkeep::found);
-        this.links = new PeerConnections(new PeerWiring(this, parts), processes);
-        this.relocation = new AddressUpdater(this);
         this.preference = new LeaderPriorityMonitor(this, links);
-        this.level = new ProtocolLevelManager(this, links, parts.highestLevel());
         this.stalledLeader = new StalledLeaderMonitor(this);
-        this.silentMembers = new UnresponsiveMemberRemover(
-                this, parts.removeSilentMs(), LEARNERS_JOIN_TIMEOUTS * parts.joinTimeoutMs());
         this.own = new MemberSession(
                 loop, new MemberSessionRoute(this, parts), parts.coreOptions().electionTicks());
-        this.appends = new AppendRouter(this);
         this.requests = new LeaderRequestRouter(this);
-        this.membership = new ConfigChangeQueue(this);
+        this.membership = new ConfigChangeQueue(this, level, processes, dialer);
+        this.silentMembers = new UnresponsiveMemberRemover(
+                this, membership, parts.removeSilentMs(), LEARNERS_JOIN_TIMEOUTS * parts.joinTimeoutMs());
+        this.tenure = new MembershipLifecycle(this, parts, own, requests, links, level, dialer);
+        this.relocation = new AddressUpdater(this, tenure, level, requests);
+        this.compaction = new LogCompactor(this, parts, observation, upkeep, this);
+        this.machines = parts.machines().isEmpty()
+                ? null
+                : new StateMachineRunner(this, parts, observation, upkeep, compaction, this::toClient);
+        this.appends = new AppendRouter(this, sessions, own, registry, machines);
         this.dispatch = new PacketRouter(
                 this,
                 links,
                 appends,
-                new TailServer(this, parts.delivery(), parts.group()),
-                new RepairRequestHandler(this, parts));
-        this.machines = parts.machines().isEmpty() ? null : new StateMachineRunner(this, parts);
-        this.board = new StatusPublisher(this, parts.delivery().loop());
-        this.snapshots = new SnapshotRouter(this, parts);
-        this.installation = new SnapshotInstaller(this, parts, applier);
-        this.compaction = new LogCompactor(this, parts);
-        this.tenure = new MembershipLifecycle(this, parts);
+                new TailServer(this, requests, delivery, parts.group()),
+                new RepairRequestHandler(this, parts, upkeep));
+        this.board = new StatusPublisher(this, parts.callbackLoop());
+        this.snapshots = new SnapshotRouter(this, parts, upkeep, this);
+        this.installation = new SnapshotInstaller(this, parts, observation, upkeep, this, applier);
         this.developments = new StateChangeNotifier(this);
         loop.afterTasks(this::flush);
         witness.begins(core, parts.store());
@@ -243,7 +248,7 @@ public final class RaftNode {
             if (core.durableIndex() > 0) {
                 parts.identity().established(configuration().contains(self()));
             }
-            parts.delivery().durable(core.durableIndex());
+            delivery.durable(core.durableIndex());
             if (machines != null) {
                 machines.durable(core.durableIndex());
             }
@@ -259,12 +264,12 @@ public final class RaftNode {
         board.progressed();
         if (machines == null) {
             checkIsForUsers(entries);
-            parts.delivery().applied(entries, core.durableIndex());
+            delivery.applied(entries, core.durableIndex());
             own.applied(entries);
         } else {
             own.applied(entries); // whoever waits for a result says so before there is one
             machines.applied(entries, core.durableIndex());
-            parts.delivery().applied(entries, core.durableIndex());
+            delivery.applied(entries, core.durableIndex());
         }
         appends.applied(entries);
         for (EntryRun run : Entries.runsOf(entries)) {
@@ -287,27 +292,16 @@ public final class RaftNode {
         }
     }
 
-    /** Why what is for this machine (0 for none) can't go into the log; null if it can. */
-    public @Nullable String misdirected(int machine) {
-        if (machine == 0) {
-            return machines == null
-                    ? null
-                    : "The log of this cluster belongs to its machines: submit commands to these, and append nothing.";
-        }
-        boolean isKnown = parts.machines().stream().anyMatch(spec -> spec.type().id() == machine)
-                || (machines != null && machine == SkipRegistry.TYPE.id());
-        return isKnown
-                ? null
-                : "The leader has no machine of the number " + machine + ", but these: " + machineNames()
-                        + ". All members register the same machines.";
+    private void toClient(long session, Packet packet) {
+        appends.toClient(session, packet);
     }
 
-    public String machineNames() {
-        return StateMachineRunner.names(parts.machines().stream().map(RegisteredMachine::type));
+    PeerDialer dialer() {
+        return dialer;
     }
 
-    public boolean isRegistered(MachineType<?, ?> type) {
-        return parts.machines().stream().anyMatch(spec -> spec.type().equals(type));
+    public MachineRegistry registry() {
+        return registry;
     }
 
     /** Own commands are committed. */
@@ -317,25 +311,25 @@ public final class RaftNode {
         }
     }
 
-    /** The stored log now begins after this index. */
+    @Override
     public void compacted(long base) {
         step(new Event.Compacted(base));
         installation.compacted(base);
     }
 
-    /** All of a snapshot is here, and right. */
+    @Override
     public void fetched(MemberId from, SnapshotPoint point) {
         witness.fetched(core, from);
         installation.fetched(from);
         step(new Event.SnapshotFetched(point));
     }
 
-    /** What a snapshot stands for takes the place of what would have been applied up to its index. */
+    @Override
     public void installed(AppliedState state) {
         SnapshotPoint point = state.point();
         witness.installs(core, point);
         sessions.become(state.sessions());
-        parts.delivery().installed(point.index());
+        delivery.installed(point.index());
         if (machines != null) {
             machines.installed(point.index());
         }
@@ -343,7 +337,7 @@ public final class RaftNode {
         tenure.applied(point.configuration().index(), point.configuration().configuration());
     }
 
-    /** Whether a member is this leader, or may be there: it was not silent for an election timeout under it. */
+    @Override
     public boolean mayBeThere(MemberId member) {
         return member.equals(self())
                 || core.followers().stream()
@@ -351,7 +345,7 @@ public final class RaftNode {
                                 && follower.silentTicks() < parts.coreOptions().electionTicks());
     }
 
-    /** Something was deleted that the log does not need any more. */
+    @Override
     public void roomMade() {
         writer.roomMade();
     }
@@ -372,6 +366,7 @@ public final class RaftNode {
         return processes;
     }
 
+    @Override
     public void storageFailed(IOException cause) {
         fail(MemberLoops.storageFailed(cause));
     }
@@ -455,12 +450,12 @@ public final class RaftNode {
         return committed.isEmpty();
     }
 
-    /** Somebody else is about to hear of the index up to which the log is committed, and will wait for that. */
+    @Override
     public void tellCommitted() {
         links.tellCommitted();
     }
 
-    /** Answers a request, over the connection that it came from. */
+    @Override
     public void answer(Connection connection, Packet packet) {
         links.answer(connection, packet);
     }
@@ -485,24 +480,24 @@ public final class RaftNode {
         core.step(event);
     }
 
-    /** Puts a request to the rules; the answer comes later, on this loop. */
+    @Override
     public void ask(LongFunction<Event> request, Consumer<Outcome> answer) {
         long id = nextRequestId();
         asked.put(id, answer);
         step(request.apply(id));
     }
 
-    /** What a read has to see is about to be told on the strength of this leader's lease alone. */
+    @Override
     public void servesByLease() {
         witness.servesByLease(core);
     }
 
-    /** Whether it had better take nothing more: its disk is far behind. */
+    @Override
     public boolean isFarBehind() {
         return writer.isFarBehind();
     }
 
-    /** Appends to this leader's log; the index of the first, or 0 if it can't take them now. */
+    @Override
     public long propose(Proposal proposal) {
         if (isFarBehind()) {
             return 0;
@@ -516,12 +511,13 @@ public final class RaftNode {
         return before + 1;
     }
 
+    @Override
     public boolean sendToLeader(Packet packet) {
         MemberId leader = core.leader();
         return leader != null && links.send(leader, packet);
     }
 
-    /** To another member, over whichever connection there is. */
+    @Override
     public boolean sendTo(MemberId member, Packet packet) {
         return links.sendEitherWay(member, packet);
     }
@@ -530,49 +526,9 @@ public final class RaftNode {
         return links.sendToAnybody(turn, packet);
     }
 
-    public Connection connect(String address, Hello hello, ConnectionHandler handler) {
-        return parts.environment().transport().connect(address, hello, PeerConnections.on(loop, handler));
-    }
-
-    /**
-     * What this member says when it connects. Only as a member it insists on its cluster's protocol level: who merely asks to be let in
-     * may be sent on by an older one too.
-     *
-     * @param sender itself; null if it is not known to belong to the cluster, but has to agree with the others on its options
-     * @param expected who should be there; null if that does not matter
-     */
-    public Hello hello(@Nullable MemberId sender, @Nullable MemberId expected) {
-        return new Hello(
-                sender == null ? ProtocolLevel.LOWEST : level.now(),
-                level.highest(),
-                cluster(),
-                sender,
-                expected,
-                maxEntryBytes(),
-                electionTimeoutMs(),
-                parts.incarnation());
-    }
-
-    /** Asks whether this member is at an address; the answer comes on this loop. */
-    public void probe(Server server, Consumer<AddressProbe.Answer> then) {
-        new AddressProbe(
-                loop,
-                parts.environment().transport(),
-                cluster(),
-                server.id(),
-                server.address(),
-                parts.incarnation(),
-                electionTimeoutNanos(),
-                then);
-    }
-
-    /** Makes the cluster's id this joiner's, durably, then goes on, if there is room; a joiner that has one keeps it. */
-    public void becomePartOf(ClusterId cluster, Runnable then, Consumer<IOException> withoutRoom) {
-        parts.identity().becomePartOf(cluster, then, withoutRoom);
-    }
-
     // How it ends
 
+    @Override
     public void fail(Throwable cause) {
         if (!stopped) {
             observation.failed("The member stops: " + cause.getMessage(), cause);
@@ -580,7 +536,7 @@ public final class RaftNode {
         }
     }
 
-    /** Stops for good: null for a wish of its owner. */
+    @Override
     public void stop(@Nullable Throwable cause) {
         if (stopped) {
             return;
@@ -604,6 +560,7 @@ public final class RaftNode {
 
     // What it knows
 
+    @Override
     public EventLoop loop() {
         return loop;
     }
@@ -612,11 +569,12 @@ public final class RaftNode {
         return appends;
     }
 
+    @Override
     public RaftCore core() {
         return core;
     }
 
-    /** The configuration in effect, perhaps not committed. */
+    @Override
     public Configuration configuration() {
         return core.configuration().configuration();
     }
@@ -626,6 +584,7 @@ public final class RaftNode {
         return dispatch;
     }
 
+    @Override
     public boolean isStopped() {
         return stopped;
     }
@@ -681,9 +640,9 @@ public final class RaftNode {
         return observation;
     }
 
-    /** What it has to say to those who run it. Any thread. */
+    @Override
     public MemberLogger log() {
-        return observation.log();
+        return parts.log();
     }
 
     public LeaderRequestRouter requests() {
@@ -698,73 +657,83 @@ public final class RaftNode {
         return board;
     }
 
+    @Override
     public MemberId self() {
         return parts.self();
     }
 
-    /** Asked by any thread. */
+    @Override
     public int priority() {
         return parts.priority();
     }
 
+    @Override
     public String advertised() {
         return parts.advertised();
     }
 
-    /** Called by any thread. */
+    @Override
     public ClusterId cluster() {
         return parts.identity().cluster();
     }
 
+    @Override
     public long group() {
         return parts.group();
     }
 
+    @Override
     public int maxEntryBytes() {
         return parts.maxEntryBytes();
     }
 
+    @Override
     public int electionTimeoutMs() {
         return parts.coreOptions().electionTicks() * parts.coreOptions().tickMs();
     }
 
+    @Override
     public long electionTimeoutNanos() {
         return electionTimeoutMs() * 1_000_000L;
     }
 
+    @Override
     public int tickMs() {
         return parts.coreOptions().tickMs();
     }
 
+    @Override
     public int electionTicks() {
         return parts.coreOptions().electionTicks();
     }
 
-    public Backoff backoff() {
-        return parts.backoff();
-    }
-
+    @Override
     public boolean leads() {
         return core.role() == Role.LEADER;
     }
 
+    @Override
     public long term() {
         return core.term();
     }
 
+    @Override
     public long commitIndex() {
         return core.commitIndex();
     }
 
+    @Override
     public long appliedIndex() {
         return applier.applied();
     }
 
+    @Override
     public boolean hasAppliedOwnTerm() {
         long applied = applier.applied(); // less than the base while a snapshot is being loaded
         return applied >= core.baseIndex() && core.termAt(applied) == core.term();
     }
 
+    @Override
     public long nextRequestId() {
         return ++requestIds;
     }
@@ -773,7 +742,7 @@ public final class RaftNode {
         return board.statusReply(requestId);
     }
 
-    /** Why requests are not carried out, as it is said to whoever asked. */
+    @Override
     public Rejections refusals() {
         return refusals;
     }

@@ -13,6 +13,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
+import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -32,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 public final class StatusPublisher {
-    /** What a leader says of a member that it does not hear. */
-    public static final String UNREACHABLE = "unreachable";
-
     private final RaftNode node;
     private final EventLoop callbacks;
     private final Watchers<Term> terms = new Watchers<>();
@@ -225,7 +223,7 @@ public final class StatusPublisher {
 
     private String state(FollowerStatus follower, long silentMs) {
         if (silentMs > node.electionTimeoutMs()) {
-            return UNREACHABLE;
+            return NodeMonitor.UNREACHABLE;
         }
         if (follower.state() != FollowerStatus.State.PIPELINE) {
             return "probing";
@@ -245,7 +243,7 @@ public final class StatusPublisher {
         return "Too few voters answer; these do not: "
                 + members.stream()
                         .filter(member ->
-                                member.role().equals("voter") && member.state().equals(UNREACHABLE))
+                                member.role().equals("voter") && member.state().equals(NodeMonitor.UNREACHABLE))
                         .map(member -> member.id().brief() + " (" + member.address() + ")")
                         .collect(Collectors.joining(", "))
                 + ".";

@@ -4,7 +4,7 @@ import dev.pando.InvalidDataException;
 import dev.pando.core.Event;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * one; has nothing more to do with those that don't know it. Owned by the node's loop, but for what says otherwise.
  */
 public final class ProtocolLevelManager {
-    private final RaftNode node;
+    private final NodeContext node;
     private final PeerConnections links;
     private final int highest;
 
@@ -21,7 +21,7 @@ public final class ProtocolLevelManager {
     private volatile int committed;
 
     /** @param highest that this member knows, or is held back to */
-    public ProtocolLevelManager(RaftNode node, PeerConnections links, int highest) {
+    public ProtocolLevelManager(NodeContext node, PeerConnections links, int highest) {
         this.node = node;
         this.links = links;
         this.highest = highest;

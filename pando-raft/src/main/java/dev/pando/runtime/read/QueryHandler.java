@@ -1,30 +1,42 @@
 package dev.pando.runtime.read;
 
+import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.Rejections;
-import dev.pando.runtime.node.RaftNode;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Clients' questions to this member's machines. Owned by the node's loop. */
 public final class QueryHandler {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final MachineRegistry registry;
+    private final @Nullable StateMachineRunner machines;
+    private final LeaderRequests leaderRequests;
 
-    public QueryHandler(RaftNode node) {
+    public QueryHandler(
+            NodeContext node,
+            MachineRegistry registry,
+            @Nullable StateMachineRunner machines,
+            LeaderRequests leaderRequests) {
+        this.registry = registry;
+        this.machines = machines;
+        this.leaderRequests = leaderRequests;
         this.node = node;
     }
 
     public void fromClient(Connection connection, Packet.Query query) {
-        StateMachineRunner machines = node.machines();
-        String misdirected = node.misdirected(query.machine());
+        String misdirected = registry.misdirected(query.machine());
         if (machines == null || misdirected != null) {
             refuse(connection, query, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, unknown(query)));
         } else if (query.freshness() == Packet.Query.Freshness.LOCAL) {
             read(machines, connection, query, 0);
         } else {
             boolean leaseSuffices = query.freshness() == Packet.Query.Freshness.LEASE;
-            node.requests().handle(new Packet.ReadIndex(query.requestId(), leaseSuffices, false), answer -> {
+            leaderRequests.handle(new Packet.ReadIndex(query.requestId(), leaseSuffices, false), answer -> {
                 if (answer instanceof Packet.ReadIndexReply reply) {
                     read(machines, connection, query, reply.index());
                 } else if (answer instanceof Packet.Refused refused) {
@@ -35,10 +47,10 @@ public final class QueryHandler {
     }
 
     private String unknown(Packet.Query query) {
-        return node.machines() == null
+        return machines == null
                 ? "The log of this cluster belongs to its users: its members have no machines."
-                : "The member has no machine of the number " + query.machine() + ", but these: " + node.machineNames()
-                        + ". All members register the same machines.";
+                : "The member has no machine of the number " + query.machine() + ", but these: "
+                        + registry.machineNames() + ". All members register the same machines.";
     }
 
     private void read(StateMachineRunner machines, Connection connection, Packet.Query query, long index) {

@@ -2,7 +2,7 @@ package dev.pando.runtime.read;
 
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import java.util.function.Consumer;
 
@@ -11,13 +11,13 @@ import java.util.function.Consumer;
  * loop.
  */
 public final class ReadIndexHandler {
-    private final RaftNode node;
+    private final NodeContext node;
     private final LeaderLease lease;
 
     /** A round was asked for so that the lease goes on, and nobody has answered yet. */
     private boolean isRenewing;
 
-    public ReadIndexHandler(RaftNode node) {
+    public ReadIndexHandler(NodeContext node) {
         this.node = node;
         lease = new LeaderLease(node.electionTicks(), node.tickMs());
     }

@@ -3,7 +3,8 @@ package dev.pando.runtime.repair;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Server;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.storage.LiveRepair;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -28,11 +29,17 @@ final class EntryFetcher implements RepairConnection.Handler {
     record Answer(boolean isThere, List<LogEntry> entries) {}
 
     /** @param mostBytes more are not taken */
-    EntryFetcher(RaftNode node, Server server, LiveRepair.Missing missing, long mostBytes, Consumer<Answer> then) {
+    EntryFetcher(
+            NodeContext node,
+            PeerDialer dialer,
+            Server server,
+            LiveRepair.Missing missing,
+            long mostBytes,
+            Consumer<Answer> then) {
         this.missing = missing;
         this.mostBytes = mostBytes;
         this.then = then;
-        this.link = new RepairConnection(node, server, this);
+        this.link = new RepairConnection(node, dialer, server, this);
     }
 
     @Override

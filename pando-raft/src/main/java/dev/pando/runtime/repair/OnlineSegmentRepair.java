@@ -6,8 +6,12 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
+import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.peer.PeerDialer;
+import dev.pando.runtime.snapshot.SnapshotListener;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LiveRepair;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +47,11 @@ final class OnlineSegmentRepair {
     /** The same, while somebody waits to read what is missing. */
     private static final int LONGEST_WAIT = 8;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeMonitor monitor;
+    private final PeerDialer dialer;
+    private final SnapshotListener listener;
+    private final Supplier<@Nullable StateMachineRunner> runner;
     private final NodeResources parts;
 
     /** What is damaged, by file. */
@@ -55,8 +64,18 @@ final class OnlineSegmentRepair {
 
     private @Nullable EntryFetcher fetch;
 
-    OnlineSegmentRepair(RaftNode node, NodeResources parts) {
+    OnlineSegmentRepair(
+            NodeContext node,
+            NodeResources parts,
+            NodeMonitor monitor,
+            PeerDialer dialer,
+            SnapshotListener listener,
+            Supplier<@Nullable StateMachineRunner> runner) {
         this.node = node;
+        this.monitor = monitor;
+        this.dialer = dialer;
+        this.listener = listener;
+        this.runner = runner;
         this.parts = parts;
     }
 
@@ -67,7 +86,7 @@ final class OnlineSegmentRepair {
             works.put(damage.file(), work);
             work.takeTurn();
         }
-        if (again != RepairCoordinator.NOTHING) {
+        if (again != CorruptionListener.NO_RETRY) {
             work.await(again);
         } else if (work.isResting) {
             work.takeTurn();
@@ -227,7 +246,7 @@ final class OnlineSegmentRepair {
                 say("Something in the log was damaged");
             }
             if (isSaid) {
-                node.observation().mended("The log is whole again: " + damage.file() + ".");
+                monitor.mended("The log is whole again: " + damage.file() + ".");
             }
             works.remove(damage.file());
             nextTurn();
@@ -237,11 +256,10 @@ final class OnlineSegmentRepair {
         private void say(String what) {
             if (!isSaid) {
                 isSaid = true;
-                node.observation()
-                        .note(
-                                MemberEvent.Kind.DAMAGED,
-                                null,
-                                what + ": " + damage.file() + " at offset " + damage.offset() + ".");
+                monitor.note(
+                        MemberEvent.Kind.DAMAGED,
+                        null,
+                        what + ": " + damage.file() + " at offset " + damage.offset() + ".");
             }
         }
 
@@ -267,7 +285,7 @@ final class OnlineSegmentRepair {
             Server server = others.get(0);
             others = others.subList(1, others.size());
             long mostBytes = StartupRepair.mostGathered(parts.environment());
-            fetch = new EntryFetcher(node, server, missing, mostBytes, answer -> {
+            fetch = new EntryFetcher(node, dialer, server, missing, mostBytes, answer -> {
                 fetch = null;
                 if (answer.isThere()) {
                     answered.add(server.id());
@@ -332,7 +350,7 @@ final class OnlineSegmentRepair {
 
         /** Whether the machines have what the entries come to. Then they take a snapshot, which may last. */
         private boolean isSnapshotToCome(LiveRepair.Missing missing) {
-            StateMachineRunner machines = node.machines();
+            StateMachineRunner machines = runner.get();
             if (machines == null) {
                 return false;
             }
@@ -348,7 +366,7 @@ final class OnlineSegmentRepair {
             on(parts.writerLoop(), () -> {
                 long base = parts.store().beginAfterSnapshot();
                 onNode(() -> {
-                    node.compacted(base);
+                    listener.compacted(base);
                     if (base < missing.lastIndex() && isCovered(missing)) {
                         giveUp(damage);
                     } else {

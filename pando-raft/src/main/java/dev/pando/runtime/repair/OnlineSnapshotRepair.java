@@ -10,8 +10,11 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
+import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.SnapshotStore;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +43,10 @@ final class OnlineSnapshotRepair {
     /** So many election timeouts lie at least between two attempts to hand leadership over. */
     private static final int HANDED_OVER_AGAIN = 10;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeMonitor monitor;
+    private final PeerDialer dialer;
+    private final Supplier<@Nullable StateMachineRunner> runner;
     private final NodeResources parts;
     private final SnapshotStore store;
     private final List<Runnable> waiting = new ArrayList<>();
@@ -77,8 +84,16 @@ final class OnlineSnapshotRepair {
     /** Before that leadership is not handed over again. */
     private long againNanos;
 
-    OnlineSnapshotRepair(RaftNode node, NodeResources parts) {
+    OnlineSnapshotRepair(
+            NodeContext node,
+            NodeResources parts,
+            NodeMonitor monitor,
+            PeerDialer dialer,
+            Supplier<@Nullable StateMachineRunner> runner) {
         this.node = node;
+        this.monitor = monitor;
+        this.dialer = dialer;
+        this.runner = runner;
         this.parts = parts;
         this.store = parts.store().snapshots();
         this.againNanos = node.loop().nanoTime();
@@ -89,9 +104,9 @@ final class OnlineSnapshotRepair {
             again.run(); // another one has taken its place already
             return;
         }
-        if (again == RepairCoordinator.IT_IS_TOLD) {
+        if (again == CorruptionListener.APPLICATION_RETRIES) {
             isProgramWaiting = true;
-        } else if (again != RepairCoordinator.NOTHING) {
+        } else if (again != CorruptionListener.NO_RETRY) {
             waiting.add(again);
         }
         if (found == null) {
@@ -99,12 +114,11 @@ final class OnlineSnapshotRepair {
             pause = 1;
             rounds = 0;
             roundsToLook = MOST_ROUNDS;
-            node.observation()
-                    .note(
-                            MemberEvent.Kind.DAMAGED,
-                            null,
-                            "The snapshot is damaged, and another is to take its place: " + damage.file()
-                                    + " at offset " + damage.offset() + ".");
+            monitor.note(
+                    MemberEvent.Kind.DAMAGED,
+                    null,
+                    "The snapshot is damaged, and another is to take its place: " + damage.file() + " at offset "
+                            + damage.offset() + ".");
             beginAfterWriter(damage);
         }
     }
@@ -156,13 +170,13 @@ final class OnlineSnapshotRepair {
         if (!store.isDamaged()) {
             found = null;
             isProgramWaiting = false;
-            node.observation().mended("Another snapshot has taken the place of the damaged one.");
+            monitor.mended("Another snapshot has taken the place of the damaged one.");
             List<Runnable> all = List.copyOf(waiting);
             waiting.clear();
             all.forEach(Runnable::run);
             return;
         }
-        StateMachineRunner machines = node.machines();
+        StateMachineRunner machines = runner.get();
         long covered = Objects.requireNonNull(store.current()).point().index();
         if (machines != null && machines.takeSnapshot(covered)) {
             proceedLater();
@@ -275,7 +289,7 @@ final class OnlineSnapshotRepair {
 
         Copy(Server server) {
             this.server = server;
-            this.link = new RepairConnection(node, server, this);
+            this.link = new RepairConnection(node, dialer, server, this);
         }
 
         @Override

@@ -2,7 +2,8 @@ package dev.pando.runtime.repair;
 
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * it, so that others need to know nothing new. Owned by the node's loop.
  */
 final class RepairConnection implements ConnectionHandler {
-    private final RaftNode node;
+    private final NodeContext node;
     private final Handler handler;
     private final Connection connection;
     private long requestId;
@@ -34,10 +35,10 @@ final class RepairConnection implements ConnectionHandler {
         void lost();
     }
 
-    RepairConnection(RaftNode node, Server server, Handler handler) {
+    RepairConnection(NodeContext node, PeerDialer dialer, Server server, Handler handler) {
         this.node = node;
         this.handler = handler;
-        this.connection = node.connect(server.address(), node.hello(null, server.id()), this);
+        this.connection = dialer.connect(server.address(), dialer.hello(null, server.id()), this);
         beginToWait();
     }
 

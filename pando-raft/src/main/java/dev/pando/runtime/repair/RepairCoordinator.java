@@ -1,33 +1,40 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.peer.PeerDialer;
+import dev.pando.runtime.snapshot.SnapshotListener;
+import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.storage.CorruptLogException;
 import java.io.IOException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What becomes of damage to what a running member has stored: whoever comes upon it says so here, waits until it is mended, and tries again.
  * Called by any thread; carried out on the node's loop.
  */
-public final class RepairCoordinator {
-    /** For whoever does not wait. */
-    public static final Runnable NOTHING = () -> {};
-
-    /** For a program, which has got an exception, and waits to hear that it may try again, or that the member has stopped. */
-    public static final Runnable IT_IS_TOLD = () -> {};
-
-    private final RaftNode node;
+public final class RepairCoordinator implements CorruptionListener {
+    private final NodeContext node;
     private final NodeResources parts;
     private final Scrubber scrubbing;
     private final OnlineSegmentRepair segments;
     private final OnlineSnapshotRepair snapshots;
 
-    public RepairCoordinator(RaftNode node, NodeResources parts) {
+    public RepairCoordinator(
+            NodeContext node,
+            NodeResources parts,
+            NodeMonitor monitor,
+            PeerDialer dialer,
+            SnapshotListener listener,
+            Supplier<@Nullable StateMachineRunner> runner) {
         this.node = node;
         this.parts = parts;
-        this.scrubbing = new Scrubber(node, parts, this);
-        this.segments = new OnlineSegmentRepair(node, parts);
-        this.snapshots = new OnlineSnapshotRepair(node, parts);
+        this.scrubbing = new Scrubber(node, parts, monitor, this);
+        this.segments = new OnlineSegmentRepair(node, parts, monitor, dialer, listener, runner);
+        this.snapshots = new OnlineSnapshotRepair(node, parts, monitor, dialer, runner);
     }
 
     /** At the start of the member. */
@@ -35,12 +42,7 @@ public final class RepairCoordinator {
         scrubbing.begin();
     }
 
-    /**
-     * Something that is stored could not be read.
-     *
-     * @param again tries it once more: run on the node's loop when it can be read, or was dropped; never if the member stops because of it
-     *     ({@link #NOTHING} never stops it)
-     */
+    @Override
     public void found(IOException failure, Runnable again) {
         node.loop().execute(() -> {
             if (node.isStopped()) {
@@ -58,7 +60,7 @@ public final class RepairCoordinator {
 
     /** That is no damage: there may be too many open files for a moment. Whoever asks again is answered then. */
     private void couldNotRead(IOException failure, Runnable again) {
-        if (again == NOTHING) {
+        if (again == NO_RETRY) {
             node.log()
                     .warn(
                             "Something that is stored could not be read, and will be another time: {}",
@@ -68,12 +70,12 @@ public final class RepairCoordinator {
         }
     }
 
-    /** Another member needs the snapshot, which is damaged. */
+    @Override
     public void isSnapshotWanted() {
         snapshots.isWanted();
     }
 
-    /** There is another snapshot than before: those may go on who wait for one. On the node's loop. */
+    @Override
     public void hasSnapshot() {
         snapshots.goOn();
         segments.goOn();

@@ -3,8 +3,9 @@ package dev.pando.runtime.repair;
 import dev.pando.core.RaftCore;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
+import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.node.RaftNode;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.io.IOException;
@@ -15,11 +16,13 @@ import java.util.List;
  * loop; the reader's reads.
  */
 public final class RepairRequestHandler {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final CorruptionListener corruption;
     private final NodeResources parts;
 
-    public RepairRequestHandler(RaftNode node, NodeResources parts) {
+    public RepairRequestHandler(NodeContext node, NodeResources parts, CorruptionListener corruption) {
         this.node = node;
+        this.corruption = corruption;
         this.parts = parts;
     }
 
@@ -58,7 +61,7 @@ public final class RepairRequestHandler {
         try {
             return parts.store().read(read.fromIndex(), read.toIndex(), Packet.ReadStored.MAX_BYTES);
         } catch (IOException e) {
-            node.upkeep().found(e, RepairCoordinator.NOTHING);
+            corruption.found(e, CorruptionListener.NO_RETRY);
             return List.of();
         }
     }

@@ -1,7 +1,9 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Scrub;
 import java.io.IOException;
@@ -14,7 +16,8 @@ final class Scrubber {
     /** Where less is stored, it takes as long as for so much. */
     private static final long LEAST_BYTES = 64 << 20;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeMonitor monitor;
     private final NodeResources parts;
     private final RepairCoordinator upkeep;
     private final Scrub scrub;
@@ -22,8 +25,9 @@ final class Scrubber {
     /** What was read since it last began anew. */
     private long bytes;
 
-    Scrubber(RaftNode node, NodeResources parts, RepairCoordinator upkeep) {
+    Scrubber(NodeContext node, NodeResources parts, NodeMonitor monitor, RepairCoordinator upkeep) {
         this.node = node;
+        this.monitor = monitor;
         this.parts = parts;
         this.upkeep = upkeep;
         this.scrub = parts.store().scrub();
@@ -49,7 +53,7 @@ final class Scrubber {
             long read = scrub.next();
             node.loop().execute(() -> hasRead(read));
         } catch (IOException e) {
-            upkeep.found(e, RepairCoordinator.NOTHING);
+            upkeep.found(e, CorruptionListener.NO_RETRY);
             node.loop().execute(() -> goOnAfter(e instanceof CorruptLogException ? 1 : LEAST_BYTES));
         }
     }
@@ -57,7 +61,7 @@ final class Scrubber {
     private void hasRead(long read) {
         if (read > 0) {
             bytes += read;
-            node.observation().measurements().scrubbed(read);
+            monitor.measurements().scrubbed(read);
             goOnAfter(read);
         } else {
             long rest = Math.max(0, LEAST_BYTES - bytes);

@@ -7,7 +7,8 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
-import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.context.DataDirectories;
+import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.peer.PeerConnections;
@@ -171,7 +172,7 @@ public final class StartupRepair {
         listening.close();
         environment.close();
         closeRepair();
-        MemberBootstrap.close(directory, log);
+        DataDirectories.close(directory, log);
         loop.close();
         if (cause == null) {
             whole.complete(null);
@@ -412,7 +413,7 @@ public final class StartupRepair {
             waitOn();
             if (isOpen) {
                 requestId++;
-                connection.send(MemberBootstrap.GROUP, request);
+                connection.send(NodeResources.GROUP, request);
             }
         }
 

@@ -2,9 +2,11 @@ package dev.pando.runtime.snapshot;
 
 import dev.pando.NotDoneException;
 import dev.pando.core.FollowerStatus;
+import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
@@ -20,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * node's loop; content is written on the snapshots' loop, one snapshot after the other, so that neither holds anything up.
  */
 public final class LogCompactor {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeMonitor monitor;
+    private final CorruptionListener corruption;
+    private final SnapshotListener listener;
     private final NodeResources parts;
     private final LogStore store;
 
@@ -52,8 +57,16 @@ public final class LogCompactor {
     /** A snapshot that somebody wants. */
     private record Request(long until, Taking taking, CompletableFuture<Void> done) {}
 
-    public LogCompactor(RaftNode node, NodeResources parts) {
+    public LogCompactor(
+            NodeContext node,
+            NodeResources parts,
+            NodeMonitor monitor,
+            CorruptionListener corruption,
+            SnapshotListener listener) {
         this.node = node;
+        this.monitor = monitor;
+        this.corruption = corruption;
+        this.listener = listener;
         this.parts = parts;
         this.store = parts.store();
         SnapshotStore.Snapshot current = store.snapshots().current();
@@ -110,7 +123,7 @@ public final class LogCompactor {
     private void giveUp(Request request) {
         try {
             request.taking().giveUp();
-            node.loop().execute(node::roomMade);
+            node.loop().execute(listener::roomMade);
             complete(
                     request.done(),
                     new NotDoneException("The log needs the room that the snapshot up to " + request.until()
@@ -134,7 +147,7 @@ public final class LogCompactor {
                     new NotDoneException(
                             "There is no room for a snapshot: " + e.getMessage() + " Nothing has changed.", e));
         } catch (CorruptLogException e) { // what it is made of, before anything was written
-            node.upkeep().found(e, () -> parts.snapshotLoop().execute(() -> take(request)));
+            corruption.found(e, () -> parts.snapshotLoop().execute(() -> take(request)));
         } catch (IOException e) {
             complete(request.done(), MemberLoops.storageFailed(e));
             node.loop().execute(() -> node.storageFailed(e));
@@ -172,17 +185,17 @@ public final class LogCompactor {
         if (current.point().index() > snapshotIndex) {
             formerSnapshotIndex = snapshotIndex;
             snapshotIndex = current.point().index();
-            node.observation().tookSnapshot(current);
+            monitor.tookSnapshot(current);
         }
-        node.upkeep().hasSnapshot();
+        corruption.hasSnapshot();
         long upTo = Math.max(formerSnapshotIndex, Math.min(snapshotIndex, neededAfter()));
         parts.writerLoop().execute(() -> {
             try {
                 long base = store.compact(upTo);
                 node.loop().execute(() -> {
                     if (!node.isStopped()) {
-                        node.compacted(base);
-                        node.roomMade();
+                        listener.compacted(base);
+                        listener.roomMade();
                     }
                 });
                 complete(done, null);
@@ -205,7 +218,7 @@ public final class LogCompactor {
 
     /** Away from the node's loop; null for success. */
     private void complete(CompletableFuture<Void> done, @Nullable RuntimeException failure) {
-        parts.delivery().loop().execute(() -> {
+        parts.callbackLoop().execute(() -> {
             if (failure == null) {
                 done.complete(null);
             } else {

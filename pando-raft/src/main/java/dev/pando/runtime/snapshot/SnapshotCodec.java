@@ -1,10 +1,10 @@
 package dev.pando.runtime.snapshot;
 
+import dev.pando.StateMachine;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
-import dev.pando.runtime.statemachine.SnapshotScheduler;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import java.io.DataInputStream;
@@ -35,6 +35,9 @@ public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
+    /** What a machine is called in a snapshot, and what it writes there. */
+    public record Content(String name, StateMachine.View view) {}
+
     /** Writes all of it, of a log that its user compacts. */
     static void write(SnapshotStore.Writer writer, SessionTable sessions, Iterable<byte[]> events) throws IOException {
         DataOutputStream out = begin(writer, sessions, OF_EVENTS);
@@ -55,7 +58,7 @@ public final class SnapshotCodec {
             SnapshotStore.Writer writer,
             SessionTable sessions,
             List<ResultCache.Result> results,
-            List<SnapshotScheduler.Content> machines)
+            List<Content> machines)
             throws IOException {
         DataOutputStream out = begin(writer, sessions, OF_MACHINES);
         out.writeInt(results.size());
@@ -66,7 +69,7 @@ public final class SnapshotCodec {
             out.write(result.encoded());
         }
         out.writeInt(machines.size());
-        for (SnapshotScheduler.Content machine : machines) {
+        for (Content machine : machines) {
             out.writeUTF(machine.name());
             Blocks blocks = new Blocks(out);
             try {

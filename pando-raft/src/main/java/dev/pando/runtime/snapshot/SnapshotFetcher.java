@@ -4,9 +4,9 @@ import dev.pando.core.Ready;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.LogThrottle;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.log.DiskFullBackoff;
-import dev.pando.runtime.node.RaftNode;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageFullException;
@@ -29,7 +29,8 @@ final class SnapshotFetcher {
     /** Whoever has given a part is given up after so many: another one's snapshot begins at its start. */
     private static final int PATIENCE_WITH_PART = 6;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final SnapshotListener listener;
     private final NodeResources parts;
     private final SnapshotSourceSelector sources = new SnapshotSourceSelector();
     private final DiskFullBackoff room = DiskFullBackoff.askedSeldom();
@@ -66,8 +67,9 @@ final class SnapshotFetcher {
     /** What waits for this member's own disk. */
     private int diskTasks;
 
-    SnapshotFetcher(RaftNode node, NodeResources parts) {
+    SnapshotFetcher(NodeContext node, NodeResources parts, SnapshotListener listener) {
         this.node = node;
+        this.listener = listener;
         this.parts = parts;
         this.reminder = new LogThrottle(node.loop());
     }
@@ -258,7 +260,7 @@ final class SnapshotFetcher {
                     node.log().info("The snapshot up to {} is here.", point.index());
                     sources.reset();
                     room.isThere();
-                    node.fetched(from, point);
+                    listener.fetched(from, point);
                     end();
                 }
             });

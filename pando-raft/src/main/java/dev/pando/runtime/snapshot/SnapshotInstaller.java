@@ -2,9 +2,11 @@ package dev.pando.runtime.snapshot;
 
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.log.Applier;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.metrics.NodeMonitor;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Nothing is applied until then. Owned by the node's loop; the snapshot is read on the snapshots' loop.
  */
 public final class SnapshotInstaller {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeMonitor monitor;
+    private final CorruptionListener corruption;
+    private final SnapshotListener listener;
     private final NodeResources parts;
     private final Applier applier;
 
@@ -27,8 +32,17 @@ public final class SnapshotInstaller {
     /** How many are being loaded: a member that has only just started may get another one meanwhile. The last one counts. */
     private int loading;
 
-    public SnapshotInstaller(RaftNode node, NodeResources parts, Applier applier) {
+    public SnapshotInstaller(
+            NodeContext node,
+            NodeResources parts,
+            NodeMonitor monitor,
+            CorruptionListener corruption,
+            SnapshotListener listener,
+            Applier applier) {
         this.node = node;
+        this.monitor = monitor;
+        this.corruption = corruption;
+        this.listener = listener;
         this.parts = parts;
         this.applier = applier;
     }
@@ -69,8 +83,8 @@ public final class SnapshotInstaller {
         SnapshotPoint point = awaited;
         if (point != null && node.core().durableIndex() >= point.index()) {
             awaited = null;
-            node.upkeep().hasSnapshot();
-            node.observation().receivedSnapshot(Objects.requireNonNull(giver), point);
+            corruption.hasSnapshot();
+            monitor.receivedSnapshot(Objects.requireNonNull(giver), point);
             load();
         }
     }
@@ -82,7 +96,7 @@ public final class SnapshotInstaller {
                 AppliedState state = AppliedState.ofSnapshot(parts.store().snapshots());
                 node.loop().execute(() -> loaded(state));
             } catch (IOException e) {
-                node.upkeep().found(e, () -> {
+                corruption.found(e, () -> {
                     loading--;
                     load();
                 });
@@ -93,7 +107,7 @@ public final class SnapshotInstaller {
     private void loaded(AppliedState state) {
         loading--;
         if (!node.isStopped() && awaited == null && loading == 0) {
-            node.installed(state);
+            listener.installed(state);
             applier.goOnAfter(state.point().index());
         }
     }

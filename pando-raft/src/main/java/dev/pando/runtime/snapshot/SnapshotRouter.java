@@ -2,8 +2,9 @@ package dev.pando.runtime.snapshot;
 
 import dev.pando.core.Ready;
 import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.node.RaftNode;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.function.Consumer;
@@ -13,14 +14,15 @@ import java.util.function.Consumer;
  * knows nobody's address yet. Owned by the node's loop.
  */
 public final class SnapshotRouter {
-    private final RaftNode node;
+    private final NodeContext node;
     private final SnapshotFetcher fetch;
     private final SnapshotServer serving;
 
-    public SnapshotRouter(RaftNode node, NodeResources parts) {
+    public SnapshotRouter(
+            NodeContext node, NodeResources parts, CorruptionListener corruption, SnapshotListener listener) {
         this.node = node;
-        this.fetch = new SnapshotFetcher(node, parts);
-        this.serving = new SnapshotServer(node, parts);
+        this.fetch = new SnapshotFetcher(node, parts, listener);
+        this.serving = new SnapshotServer(node, parts, corruption);
     }
 
     public void fetch(Ready.Fetch wanted) {

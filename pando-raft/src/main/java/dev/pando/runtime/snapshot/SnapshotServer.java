@@ -1,9 +1,9 @@
 package dev.pando.runtime.snapshot;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.node.RaftNode;
-import dev.pando.runtime.repair.RepairCoordinator;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.transport.Packet;
 import java.io.IOException;
@@ -36,7 +36,8 @@ final class SnapshotServer {
     /** So much is read at once to be checked. */
     private static final int CHECKED_BYTES = 1 << 20;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final CorruptionListener corruption;
     private final NodeResources parts;
     private final long bytesPerSecond;
     private final Map<MemberId, Served> served = new TreeMap<>();
@@ -69,8 +70,9 @@ final class SnapshotServer {
     /** What is still to be given of what was asked for at once, from a position on. */
     private record Asked(long requestId, long position, int bytes, Consumer<Packet> reply) {}
 
-    SnapshotServer(RaftNode node, NodeResources parts) {
+    SnapshotServer(NodeContext node, NodeResources parts, CorruptionListener corruption) {
         this.node = node;
+        this.corruption = corruption;
         this.parts = parts;
         this.bytesPerSecond = parts.snapshotBytesPerSecond();
     }
@@ -84,7 +86,7 @@ final class SnapshotServer {
         }
         end(from);
         if (parts.store().snapshots().isDamaged()) {
-            node.upkeep().isSnapshotWanted();
+            corruption.isSnapshotWanted();
             reply.accept(refused(query.requestId(), "This member's snapshot is damaged."));
             return;
         }
@@ -208,7 +210,7 @@ final class SnapshotServer {
                 ByteBuffer piece = reading.reader.piece(asked.position, bytes);
                 answer = new Packet.SnapshotPiece(asked.requestId, snapshot, asked.position, piece);
             } catch (IOException e) {
-                node.upkeep().found(e, RepairCoordinator.NOTHING);
+                corruption.found(e, CorruptionListener.NO_RETRY);
                 answer = refused(asked.requestId, "This member's snapshot is damaged.");
             }
             Packet said = answer;
@@ -293,7 +295,7 @@ final class SnapshotServer {
             try {
                 task.run();
             } catch (IOException e) {
-                node.upkeep().found(e, RepairCoordinator.NOTHING);
+                corruption.found(e, CorruptionListener.NO_RETRY);
             }
         });
     }

@@ -1,10 +1,10 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.runtime.context.MachineRegistry;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -20,8 +20,7 @@ import java.util.TreeSet;
  * halted.
  */
 public final class SkipRegistry implements StateMachine<Long, String> {
-    public static final MachineType<Long, String> TYPE =
-            new MachineType<>("pando/operator", Codec.longs(), Codec.strings());
+    public static final MachineType<Long, String> TYPE = MachineRegistry.SKIP_COMMANDS;
 
     /** All that were skipped; few, and never forgotten. */
     private final TreeSet<Long> passed = new TreeSet<>();

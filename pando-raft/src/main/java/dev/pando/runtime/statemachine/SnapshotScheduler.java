@@ -5,8 +5,9 @@ import dev.pando.InvalidDataException;
 import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.EntryRun;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.node.RaftNode;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.AppliedState;
@@ -34,7 +35,8 @@ public final class SnapshotScheduler {
     /** So long after a try that came to nothing the next one is made, though the log has not grown. */
     private static final long AGAIN_NANOS = 60_000_000_000L;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final LogCompactor compactor;
     private final NodeResources parts;
     private final SnapshotStore store;
 
@@ -55,8 +57,9 @@ public final class SnapshotScheduler {
     /** One that goes up to here at least is to be taken whatever the policy says; -1 if none is. */
     private long wantedUpTo = -1;
 
-    SnapshotScheduler(RaftNode node, NodeResources parts) {
+    SnapshotScheduler(NodeContext node, NodeResources parts, LogCompactor compactor) {
         this.node = node;
+        this.compactor = compactor;
         this.parts = parts;
         this.store = parts.store().snapshots();
         this.sinceNanos = parts.machinesLoop().nanoTime();
@@ -84,9 +87,6 @@ public final class SnapshotScheduler {
 
     /** What the machines begin with. */
     record Loaded(AppliedState state, ResultCache results) {}
-
-    /** What a machine is called in a snapshot, and what it writes there. */
-    public record Content(String name, StateMachine.View view) {}
 
     /** From the current snapshot into new machines; what is not in it stays as it is. */
     Loaded load(Collection<HostedMachine<?, ?>> machines) throws IOException {
@@ -120,7 +120,7 @@ public final class SnapshotScheduler {
             if (machine == null) {
                 throw new InvalidDataException("The snapshot holds a machine named '" + name
                         + "', which was not registered at this member; it has "
-                        + StateMachineRunner.names(machines.stream().map(HostedMachine::type)) + ".");
+                        + MachineRegistry.names(machines.stream().map(HostedMachine::type)) + ".");
             }
             InputStream content = in.content();
             try {
@@ -200,11 +200,11 @@ public final class SnapshotScheduler {
         SnapshotPoint point = state.point();
         SessionTable sessions = state.sessions().copy();
         List<ResultCache.Result> kept = results.all();
-        List<Content> views = new ArrayList<>();
+        List<SnapshotCodec.Content> views = new ArrayList<>();
         for (HostedMachine<?, ?> machine : machines) {
             StateMachine.View view = machine.machine().view().orElse(null);
             if (view != null) {
-                views.add(new Content(machine.type().name(), view));
+                views.add(new SnapshotCodec.Content(machine.type().name(), view));
             }
         }
         long takenBytes = logBytes;
@@ -229,7 +229,7 @@ public final class SnapshotScheduler {
             }
             ended(failure);
         }));
-        node.loop().execute(() -> node.compaction().begin(point.index(), taking, done));
+        node.loop().execute(() -> compactor.begin(point.index(), taking, done));
     }
 
     /** Some machine hands out no view: all are written now, and commands wait. */
@@ -239,9 +239,9 @@ public final class SnapshotScheduler {
             List<ResultCache.Result> results,
             Collection<HostedMachine<?, ?>> machines)
             throws IOException {
-        List<Content> contents = new ArrayList<>();
-        machines.forEach(machine -> contents.add(
-                new Content(machine.type().name(), out -> machine.machine().snapshot(out))));
+        List<SnapshotCodec.Content> contents = new ArrayList<>();
+        machines.forEach(machine -> contents.add(new SnapshotCodec.Content(
+                machine.type().name(), out -> machine.machine().snapshot(out))));
         SnapshotStore.Writer writer = store.create(point);
         boolean written = false;
         try {

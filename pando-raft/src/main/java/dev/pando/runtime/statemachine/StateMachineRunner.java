@@ -15,15 +15,20 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.PayloadView;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.LongMap;
+import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
+import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.log.EntryDispatcher;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.session.CommandOutcome;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.snapshot.AppliedState;
+import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,9 +42,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -47,11 +51,14 @@ import org.slf4j.event.Level;
  * Has a member's machines carry out what is committed, in order, each once, and answers who waits for that. Goes at a pace of
  * its own: entries come as to a listener, from memory or from disk. Owned by the machines' loop, where the machines run too.
  */
-public final class StateMachineRunner {
+public final class StateMachineRunner implements CommandResultSource {
     /** So often it is looked whether a snapshot is due, besides after commands. */
     private static final long LOOK_NANOS = 1_000_000_000L;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeMonitor monitor;
+    private final CorruptionListener corruption;
+    private final BiConsumer<Long, Packet> toClient;
     private final NodeResources parts;
     private final EventLoop loop;
 
@@ -110,16 +117,25 @@ public final class StateMachineRunner {
     /** Hears that an index was carried out, or why it will not be. Called on the machines' loop. */
     private record Waiter(Runnable reached, Consumer<RaftException> failed) {}
 
-    public StateMachineRunner(RaftNode node, NodeResources parts) {
+    public StateMachineRunner(
+            NodeContext node,
+            NodeResources parts,
+            NodeMonitor monitor,
+            CorruptionListener corruption,
+            LogCompactor compactor,
+            BiConsumer<Long, Packet> toClient) {
         this.node = node;
+        this.monitor = monitor;
+        this.corruption = corruption;
+        this.toClient = toClient;
         this.parts = parts;
         this.loop = parts.machinesLoop();
         this.entries = new EntryDispatcher(
-                loop, parts.store(), (failure, again) -> node.upkeep().found(failure, again), broken -> node.log()
+                loop, parts.store(), (failure, again) -> corruption.found(failure, again), broken -> node.log()
                         .say(Level.WARN, broken, "The machines could not be told of entries."));
-        this.snapshots = new SnapshotScheduler(node, parts);
-        this.clients = new ClientResultSender(
-                packet -> node.loop().execute(() -> node.appends().toClient(packet.session(), packet)));
+        this.snapshots = new SnapshotScheduler(node, parts, compactor);
+        this.clients =
+                new ClientResultSender(packet -> node.loop().execute(() -> toClient.accept(packet.session(), packet)));
     }
 
     /** At the start of the member. Called by the node's loop. */
@@ -199,7 +215,7 @@ public final class StateMachineRunner {
             }
             loaded = snapshots.load(machines.values());
         } catch (IOException e) {
-            node.upkeep().found(e, () -> loop.execute(this::load));
+            corruption.found(e, () -> loop.execute(this::load));
             return;
         } catch (RuntimeException e) {
             node.loop().execute(() -> node.fail(e));
@@ -377,7 +393,7 @@ public final class StateMachineRunner {
         } else {
             throw new IllegalStateException("Entry " + index
                     + " is for a machine that was not registered at this member, which has "
-                    + names(machines.values().stream().map(HostedMachine::type))
+                    + MachineRegistry.names(machines.values().stream().map(HostedMachine::type))
                     + ". Register the same machines at all members.");
         }
     }
@@ -397,12 +413,6 @@ public final class StateMachineRunner {
         claims.carriedOut(session, sequence, outcome);
     }
 
-    /** For messages. */
-    public static String names(Stream<? extends MachineType<?, ?>> types) {
-        String names = types.map(MachineType::name).collect(Collectors.joining(", "));
-        return names.isEmpty() ? "none" : names;
-    }
-
     /** What the machine has made of the command until it failed is nobody's to see: they begin anew, and stop before it. */
     private void halt(long index, @Nullable HostedMachine<?, ?> machine, Throwable cause) {
         String who = machine == null
@@ -413,7 +423,7 @@ public final class StateMachineRunner {
                         + cause,
                 index,
                 cause);
-        node.loop().execute(() -> node.observation().failed(String.valueOf(why.getMessage()), cause));
+        node.loop().execute(() -> monitor.failed(String.valueOf(why.getMessage()), cause));
         halted = why;
         reached = Math.max(reached, index - 1);
         show(); // before anybody is told
@@ -440,7 +450,7 @@ public final class StateMachineRunner {
 
     private void refuse(long session, RaftException why) {
         Packet.AppendRefused refused = new Packet.AppendRefused(session, 0, Rejections.refusal(why), 0);
-        node.loop().execute(() -> node.appends().toClient(session, refused));
+        node.loop().execute(() -> toClient.accept(session, refused));
     }
 
     private void show() {
@@ -458,7 +468,7 @@ public final class StateMachineRunner {
     }
 
     private void callbacks(Runnable task) {
-        parts.delivery().loop().executeHere(task);
+        parts.callbackLoop().executeHere(task);
     }
 
     /** Own commands are committed, in the order of the log. Called by the node's loop, before their entries are delivered. */
@@ -485,7 +495,7 @@ public final class StateMachineRunner {
                 "The command is in the log, and takes effect once; the member stopped before it did so here.", reason);
     }
 
-    /** Commands of this session are under way, of a client that is connected here: it hears of them. Called by any thread. */
+    @Override
     public void watch(long session) {
         loop.execute(() -> {
             clients.watch(session);
@@ -495,15 +505,12 @@ public final class StateMachineRunner {
         });
     }
 
-    /** The client is gone. Called by any thread. */
+    @Override
     public void unwatch(Collection<Long> sessions) {
         loop.execute(() -> sessions.forEach(clients::unwatch));
     }
 
-    /**
-     * A client asks again for what came of commands that are committed: it hears of those that were carried out here now, and
-     * of the others when they are. Called by any thread.
-     */
+    @Override
     public void again(long session, Session.Run committed) {
         loop.execute(() -> {
             AppliedState now = state;
@@ -621,7 +628,7 @@ public final class StateMachineRunner {
         }
     }
 
-    /** Read by any thread. */
+    @Override
     public MachinesStatus status() {
         return status;
     }
@@ -635,7 +642,7 @@ public final class StateMachineRunner {
         }
         RaftException ended = new ClosedException("The member has stopped.", reason);
         // Not by the calling thread: what a program does with it may take long, and the member is about to stop.
-        parts.delivery().loop().execute(() -> reads.forEach(read -> read.completeExceptionally(ended)));
+        parts.callbackLoop().execute(() -> reads.forEach(read -> read.completeExceptionally(ended)));
         loop.execute(() -> {
             feed = null;
             drained(waiting).forEach(waiter -> waiter.failed().accept(ended));

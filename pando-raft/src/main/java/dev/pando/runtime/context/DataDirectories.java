@@ -1,0 +1,19 @@
+package dev.pando.runtime.context;
+
+import dev.pando.runtime.env.MemberLogger;
+import dev.pando.storage.directory.DataDirectory;
+import java.io.IOException;
+import org.slf4j.event.Level;
+
+/** Closes a data directory on paths where a failure to close must not hide the original outcome. */
+public final class DataDirectories {
+    private DataDirectories() {}
+
+    public static void close(DataDirectory directory, MemberLogger log) {
+        try {
+            directory.close();
+        } catch (IOException e) {
+            log.say(Level.WARN, e, "The data directory {} could not be closed.", directory.path());
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package dev.pando.runtime.context;
+
+import dev.pando.Codec;
+import dev.pando.MachineType;
+import dev.pando.RegisteredMachine;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The state machines that this member was started with. Immutable, so any thread may use it. */
+public final class MachineRegistry {
+    /** The built-in state machine that records which commands an operator has skipped. */
+    public static final MachineType<Long, String> SKIP_COMMANDS =
+            new MachineType<>("pando/operator", Codec.longs(), Codec.strings());
+
+    /** Empty if the log is raw. */
+    private final List<RegisteredMachine<?, ?>> machines;
+
+    public MachineRegistry(List<RegisteredMachine<?, ?>> machines) {
+        this.machines = List.copyOf(machines);
+    }
+
+    /** Why what is for this machine (0 for none) can't go into the log; null if it can. */
+    public @Nullable String misdirected(int machine) {
+        if (machine == 0) {
+            return machines.isEmpty()
+                    ? null
+                    : "The log of this cluster belongs to its machines: submit commands to these, and append nothing.";
+        }
+        boolean isKnown = machines.stream().anyMatch(spec -> spec.type().id() == machine)
+                || (!machines.isEmpty() && machine == SKIP_COMMANDS.id());
+        return isKnown
+                ? null
+                : "The leader has no machine of the number " + machine + ", but these: " + machineNames()
+                        + ". All members register the same machines.";
+    }
+
+    public String machineNames() {
+        return names(machines.stream().map(RegisteredMachine::type));
+    }
+
+    public boolean isRegistered(MachineType<?, ?> type) {
+        return machines.stream().anyMatch(spec -> spec.type().equals(type));
+    }
+
+    /** For messages. */
+    public static String names(Stream<? extends MachineType<?, ?>> types) {
+        String names = types.map(MachineType::name).collect(Collectors.joining(", "));
+        return names.isEmpty() ? "none" : names;
+    }
+}

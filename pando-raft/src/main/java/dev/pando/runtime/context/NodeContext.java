@@ -1,0 +1,122 @@
+package dev.pando.runtime.context;
+
+import dev.pando.core.Event;
+import dev.pando.core.Outcome;
+import dev.pando.core.RaftCore;
+import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
+import dev.pando.internal.EventLoop;
+import dev.pando.runtime.env.MemberLogger;
+import dev.pando.transport.Connection;
+import dev.pando.transport.Packet;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a component may ask of its node: the event loop, the Raft core, the node's settings and ways to send packets. It
+ * gives no access to other components; a component receives those as constructor arguments. Methods run on the node's
+ * event loop unless they say otherwise.
+ */
+public interface NodeContext {
+    /** The node's event loop. Any thread. */
+    EventLoop loop();
+
+    /** The member's logger. Any thread. */
+    MemberLogger log();
+
+    // Settings. Any thread.
+
+    MemberId self();
+
+    ClusterId cluster();
+
+    long group();
+
+    /** The address at which other members reach this one. */
+    String advertised();
+
+    /** How strongly this member is preferred as leader, from 0 to 100. */
+    int priority();
+
+    int maxEntryBytes();
+
+    int tickMs();
+
+    int electionTicks();
+
+    int electionTimeoutMs();
+
+    long electionTimeoutNanos();
+
+    // State
+
+    /** The Raft core, for reading only: events go through {@link #ask} and {@link #propose}. */
+    RaftCore core();
+
+    /** The configuration in effect, which may be uncommitted. */
+    Configuration configuration();
+
+    boolean leads();
+
+    long term();
+
+    long commitIndex();
+
+    long appliedIndex();
+
+    /** Whether the last applied entry belongs to the current term. */
+    boolean hasAppliedOwnTerm();
+
+    /** Whether so much is waiting to be written to disk that the node should accept no more entries. */
+    boolean isFarBehind();
+
+    /** Whether the member is this leader, or has responded to it within the last election timeout. */
+    boolean mayBeThere(MemberId member);
+
+    boolean isStopped();
+
+    // Requests to the Raft core
+
+    long nextRequestId();
+
+    /** Steps the core with a request, which is built from a new request id. The outcome arrives later on the loop. */
+    void ask(LongFunction<Event> request, Consumer<Outcome> answer);
+
+    /** Appends to this leader's log. Returns the first entry's index, or 0 if the leader cannot accept entries now. */
+    long propose(Proposal proposal);
+
+    /** Reports to the core's observer that a read is about to be served on the leader's lease alone. */
+    void servesByLease();
+
+    // Sending
+
+    /** Sends a response over the connection that the request arrived on. */
+    void answer(Connection connection, Packet packet);
+
+    /** Returns false if no leader is known or connected. */
+    boolean sendToLeader(Packet packet);
+
+    /** Sends over the outbound or the inbound connection to the member. Returns false if neither is open. */
+    boolean sendTo(MemberId member, Packet packet);
+
+    /** Sends followers any delayed commit-index update, because a reader is about to wait for that index. */
+    void tellCommitted();
+
+    /** Builds rejections that name the current leader. */
+    Rejections refusals();
+
+    // Stopping
+
+    /** Records the failure and stops the member. */
+    void fail(Throwable cause);
+
+    /** Stops the member because its storage failed. */
+    void storageFailed(IOException cause);
+
+    /** Stops the member permanently. The cause is null if the application asked for the stop. */
+    void stop(@Nullable Throwable cause);
+}

@@ -1,0 +1,88 @@
+package dev.pando.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The runtime's packages form layers: each may use only the earlier packages that it names, so there is no cycle. */
+final class RuntimeArchitectureTest {
+    private static final String RUNTIME = "dev.pando.runtime.";
+    private static final String INTERNAL = "dev.pando.internal";
+
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .withImportOption(location -> !location.contains("test-classes"))
+            .importPackages("dev.pando.runtime", INTERNAL);
+
+    /** Each package, in layer order, with the packages that it may use. */
+    private static final Map<String, List<String>> MAY_USE = new LinkedHashMap<>();
+
+    static {
+        usesAllAbove("internal");
+        usesAllAbove("env");
+        usesAllAbove("context");
+        usesAllAbove("metrics");
+        usesBaseAnd("peer");
+        usesBaseAnd("log");
+        usesBaseAnd("session");
+        usesBaseAnd("append", "peer", "session");
+        usesBaseAnd("snapshot", "log", "session");
+        usesBaseAnd("statemachine", "log", "session", "append", "snapshot");
+        usesBaseAnd("read", "statemachine");
+        usesBaseAnd("leadership", "peer", "append");
+        usesBaseAnd("membership", "peer", "append", "leadership");
+        usesBaseAnd("repair", "peer", "snapshot", "statemachine");
+        usesAllAbove("node");
+        usesAllAbove("local");
+        usesAllAbove("bootstrap");
+    }
+
+    private static void usesAllAbove(String layer) {
+        MAY_USE.put(layer, List.copyOf(MAY_USE.keySet()));
+    }
+
+    private static void usesBaseAnd(String layer, String... others) {
+        List<String> used = Stream.concat(Stream.of("internal", "env", "context", "metrics"), Stream.of(others))
+                .toList();
+        assertThat(MAY_USE.keySet()).as("the layers before %s", layer).containsAll(used);
+        MAY_USE.put(layer, used);
+    }
+
+    @Test
+    void everyPackageIsALayer() {
+        assertThat(CLASSES.stream().map(RuntimeArchitectureTest::layer).distinct())
+                .containsExactlyInAnyOrderElementsOf(MAY_USE.keySet());
+    }
+
+    @Test
+    void eachLayerUsesOnlyTheLayersThatItNames() {
+        List<String> violations = new ArrayList<>();
+        for (JavaClass origin : CLASSES) {
+            for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
+                String from = layer(origin);
+                String to = layer(dependency.getTargetClass());
+                if (MAY_USE.containsKey(to)
+                        && !to.equals(from)
+                        && !MAY_USE.getOrDefault(from, List.of()).contains(to)) {
+                    violations.add(dependency.getDescription());
+                }
+            }
+        }
+        assertThat(violations).isEmpty();
+    }
+
+    private static String layer(JavaClass type) {
+        String name = type.getPackageName();
+        return name.equals(INTERNAL) ? "internal" : name.replace(RUNTIME, "");
+    }
+}
