@@ -92,7 +92,7 @@ final class MachinesOfClientTest {
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
             assertThatExceptionOfType(OutcomeUnknownException.class)
                     .isThrownBy(() -> client.append(new byte[1]))
-                    .withMessageContaining("submit commands to these, and append nothing");
+                    .withMessageContaining("Submit a command instead of appending");
             assertThatExceptionOfType(OutcomeUnknownException.class)
                     .isThrownBy(() -> client.machine(other).submit("tree"))
                     .withMessageContaining("but these: words");

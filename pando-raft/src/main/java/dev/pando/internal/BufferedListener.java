@@ -15,7 +15,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** A listener for a consumer that waits: a bounded buffer between the delivery loop and the consumer's thread. */
+/** A blocking listener: a bounded buffer between the delivery loop and the consumer's thread. */
 public final class BufferedListener implements Listener {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -29,31 +29,31 @@ public final class BufferedListener implements Listener {
     private boolean complete;
     private @Nullable Throwable ended;
 
-    /** Where entries come from. Called by the consumer's thread; must not block. */
+    /** Supplies the entries. Called on the consumer's thread; must not block. */
     public interface Source {
-        /** The listener has room for so many more bytes. */
+        /** Allows the source to send this many more bytes. */
         void credit(long bytes);
 
-        /** The listener wants no more. */
+        /** Stops the source: the listener was closed. */
         void close();
     }
 
     /**
-     * A listener that has given no credit yet.
+     * Creates a listener that has granted no credit yet.
      *
-     * @param bufferBytes of entries kept ready
+     * @param bufferBytes how many bytes of entries to buffer
      */
     public BufferedListener(int bufferBytes, Source source) {
         this.bufferBytes = bufferBytes;
         this.source = source;
     }
 
-    /** Gives the first credit: the whole buffer. */
+    /** Grants the initial credit, which is the size of the buffer. */
     public void begin() {
         source.credit(bufferBytes);
     }
 
-    /** Entries, within the credit that was given. Never blocks. */
+    /** Buffers entries, which must fit into the granted credit. Never blocks. */
     public void accept(List<Entry> entries) {
         lock.lock();
         try {
@@ -66,7 +66,7 @@ public final class BufferedListener implements Listener {
         }
     }
 
-    /** No more will come: null if it has all that was asked for, the cause otherwise. */
+    /** Ends the stream. The cause is null if all requested entries were delivered. */
     public void end(@Nullable Throwable cause) {
         lock.lock();
         try {
@@ -82,7 +82,7 @@ public final class BufferedListener implements Listener {
     public Entry next() {
         Entry entry = await(Long.MAX_VALUE);
         if (entry == null) {
-            throw new ClosedException("The listener has come to the end of what it was to read.");
+            throw new ClosedException("The listener has reached the end of the requested entries.");
         }
         return entry;
     }
@@ -150,7 +150,7 @@ public final class BufferedListener implements Listener {
         }
     }
 
-    /** The next entry; null if none came in time, or if there are no more to come. */
+    /** Returns the next entry, or null on timeout or at the end of the stream. */
     private @Nullable Entry await(long timeoutNanos) {
         Entry entry;
         long credit = 0;
@@ -169,7 +169,7 @@ public final class BufferedListener implements Listener {
                     throw new CompactedException(String.valueOf(compacted.getMessage()), compacted.snapshotIndex());
                 }
                 if (ended != null) {
-                    throw new ClosedException("The member of this listener has stopped.", ended);
+                    throw new ClosedException("The listener's member has stopped.", ended);
                 }
                 return null;
             }
@@ -181,7 +181,7 @@ public final class BufferedListener implements Listener {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedOperationException(
-                    "The thread was interrupted while it waited for an entry. None is lost; call again.", e);
+                    "Interrupted while waiting for an entry. No entry is lost; call again to continue.", e);
         } finally {
             lock.unlock();
         }

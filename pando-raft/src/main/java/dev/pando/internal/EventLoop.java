@@ -3,42 +3,42 @@ package dev.pando.internal;
 import java.util.concurrent.Executor;
 
 /**
- * Runs tasks one after the other, in the order they were given. What a loop's tasks alone touch needs no locks. All
- * methods may be called by any thread.
+ * Runs tasks one at a time, in submission order. State that only one loop's tasks touch needs no locks. Any thread may
+ * call every method.
  */
 public interface EventLoop extends Executor {
 
-    /** Runs the task after those that were given before it. Dropped when the loop is closed. */
+    /** Queues the task. A closed loop drops it. */
     @Override
     void execute(Runnable task);
 
     /**
-     * As {@link #execute}, for a task that holds on to {@code bytes} of memory that came from outside: makes the caller
-     * wait while tasks hold too much of it already.
+     * Like {@link #execute}, with back-pressure, for a task that holds {@code bytes} of data received from outside.
+     * Blocks the caller while the queued tasks hold too many bytes.
      */
     void admit(long bytes, Runnable task);
 
     /**
-     * As {@link #execute}; where nobody runs tasks of this loop at the moment, the calling thread may do so itself before
-     * this returns, these and others. For threads that hold no lock, and have nothing to do that can't wait.
+     * Like {@link #execute}, but if the loop is idle, the calling thread may run this and other queued tasks before it
+     * returns. The caller must hold no lock and have no urgent work.
      */
     void executeHere(Runnable task);
 
-    /** Runs the task when this time has passed. */
+    /** Runs the task after the delay. */
     Timer schedule(long delayNanos, Runnable task);
 
-    /** Runs after each run of tasks that were waiting together. Set once, before the first task. */
+    /** Sets a hook that runs after each batch of tasks. Call it once, before the first task. */
     void afterTasks(Runnable hook);
 
-    /** Monotonic time; only differences mean something. */
+    /** Returns monotonic time; only differences are meaningful. */
     long nanoTime();
 
-    /** Runs no further task. A task that is running goes on to its end; doesn't wait for it. */
+    /** Stops running tasks. A running task finishes; this method does not wait for it. */
     void close();
 
-    /** A task that is scheduled. */
+    /** A scheduled task. */
     interface Timer {
-        /** It won't run, unless it does already. */
+        /** Prevents the task from running, unless it has already started. */
         void cancel();
     }
 }

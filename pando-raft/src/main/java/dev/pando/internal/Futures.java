@@ -9,15 +9,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for futures on behalf of a caller's thread, and turns what can go wrong into what the API promises. */
+/** Blocks a caller's thread on a future, and translates failures into the exceptions that the API documents. */
 public final class Futures {
     private Futures() {}
 
     /**
-     * The future's value.
+     * Returns the future's value.
      *
-     * @param onTimeout makes what is thrown when the time is over
-     * @param onInterrupt makes what is thrown when the thread is interrupted; it still is, then
+     * @param onTimeout creates the exception to throw on timeout
+     * @param onInterrupt creates the exception to throw on an interrupt; the interrupt flag stays set
      */
     public static <T> T await(
             CompletableFuture<T> future,
@@ -36,7 +36,7 @@ public final class Futures {
         }
     }
 
-    /** What failed a future, with this thread's stack where it is one of Pando's. */
+    /** Returns the exception to throw for a failed future, with the waiting thread's stack attached. */
     private static RuntimeException thrown(@Nullable Throwable cause) {
         if (cause instanceof RuntimeException unchecked) {
             unchecked.addSuppressed(new Waited());
@@ -45,12 +45,12 @@ public final class Futures {
         return new IllegalStateException(cause);
     }
 
-    /** Shows in a stack trace who waited. */
+    /** Records the waiting thread's stack, as a suppressed exception. */
     private static final class Waited extends Exception {
         private static final long serialVersionUID = 1L;
 
         Waited() {
-            super("waited for here");
+            super("awaited here");
         }
     }
 }

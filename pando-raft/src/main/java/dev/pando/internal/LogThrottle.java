@@ -1,34 +1,34 @@
 package dev.pando.internal;
 
 /**
- * When to say again what goes on for long: a minute after it was said first, then after two more, four, and so on, up to an hour.
- * So a log tells that it is still so, and is not filled with it. Owned by the node's loop.
+ * Limits how often a lasting condition is logged: at once, then after 1, 2, 4 minutes and so on, up to an hour. The log
+ * shows that the condition persists without being flooded. Runs on the node's loop.
  */
 public final class LogThrottle {
-    private static final long FIRST_PAUSE_NANOS = 60_000_000_000L;
-    private static final long LONGEST_PAUSE_NANOS = 60 * FIRST_PAUSE_NANOS;
+    private static final long FIRST_INTERVAL_NANOS = 60_000_000_000L;
+    private static final long MAX_INTERVAL_NANOS = 60 * FIRST_INTERVAL_NANOS;
 
     private final EventLoop node;
-    private long pauseNanos;
-    private long saidNanos;
+    private long intervalNanos;
+    private long loggedNanos;
 
     public LogThrottle(EventLoop node) {
         this.node = node;
     }
 
-    /** Whether it is to be said now; whoever asks does so. */
+    /** Whether to log now. A true result counts as having logged. */
     public boolean isDue() {
         long now = node.nanoTime();
-        if (pauseNanos != 0 && now - saidNanos < pauseNanos) {
+        if (intervalNanos != 0 && now - loggedNanos < intervalNanos) {
             return false;
         }
-        saidNanos = now;
-        pauseNanos = pauseNanos == 0 ? FIRST_PAUSE_NANOS : Math.min(LONGEST_PAUSE_NANOS, 2 * pauseNanos);
+        loggedNanos = now;
+        intervalNanos = intervalNanos == 0 ? FIRST_INTERVAL_NANOS : Math.min(MAX_INTERVAL_NANOS, 2 * intervalNanos);
         return true;
     }
 
-    /** It is over, or something else: the next one is said at once. */
+    /** Starts over because the condition ended or changed: the next occurrence is logged at once. */
     public void reset() {
-        pauseNanos = 0;
+        intervalNanos = 0;
     }
 }

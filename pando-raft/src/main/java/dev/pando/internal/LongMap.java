@@ -9,19 +9,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values by numbers, which need not be made objects for that: for what is looked up with each entry. Open addressing with linear
- * probing. Values come in no order that means anything.
+ * A hash map with unboxed {@code long} keys, for lookups that happen once per log entry. Uses open addressing with
+ * linear probing. The order of the values is unspecified.
  */
 public final class LongMap<V> {
-    private static final int LEAST = 16;
+    private static final int INITIAL_SLOTS = 16;
 
-    /** Odd, and nobody's to know: whoever chooses keys can't have them meet (multiply-shift hashing). Decides nothing but places. */
+    /**
+     * The secret odd multiplier of multiply-shift hashing, so that a client cannot choose colliding keys. It affects
+     * only slot positions.
+     */
     private final long spread = new SplittableRandom().nextLong() | 1;
 
-    private long[] keys = new long[LEAST];
+    private long[] keys = new long[INITIAL_SLOTS];
 
-    /** Null where nothing is. */
-    private @Nullable Object[] values = new @Nullable Object[LEAST];
+    /** Null in empty slots. */
+    private @Nullable Object[] values = new @Nullable Object[INITIAL_SLOTS];
 
     private int size;
 
@@ -34,7 +37,7 @@ public final class LongMap<V> {
         return (V) values[place(key)];
     }
 
-    /** In the place of the one before, if there is one. */
+    /** Stores the value, replacing any previous one. */
     public void put(long key, V value) {
         if (2 * (size + 1) > values.length) {
             grow();
@@ -45,7 +48,7 @@ public final class LongMap<V> {
         values[place] = Objects.requireNonNull(value);
     }
 
-    /** What was there; null if nothing was. */
+    /** Removes and returns the key's value, or returns null if there is none. */
     public @Nullable V remove(long key) {
         @Nullable V removed = get(key);
         if (removed != null) {
@@ -59,7 +62,7 @@ public final class LongMap<V> {
         size = 0;
     }
 
-    /** A copy. */
+    /** Returns a copy of the values. */
     @SuppressWarnings("unchecked") // only put adds any
     public List<V> values() {
         List<V> all = new ArrayList<>(size);
@@ -71,7 +74,7 @@ public final class LongMap<V> {
         return all;
     }
 
-    /** Asked once of each value; the predicate may not touch this map. */
+    /** Tests each value once. The predicate must not access this map. */
     @SuppressWarnings("unchecked") // only put adds any
     public void removeIf(Predicate<? super V> isGone) {
         long[] keysBefore = keys;
@@ -87,7 +90,7 @@ public final class LongMap<V> {
         }
     }
 
-    /** Where the key is, or would be. */
+    /** Returns the slot that holds the key, or would hold it. */
     private int place(long key) {
         int place = home(key);
         while (values[place] != null && keys[place] != key) {
@@ -104,7 +107,7 @@ public final class LongMap<V> {
         return (place + 1) & (values.length - 1);
     }
 
-    /** Those behind move up, so that each is found from its home on without a gap. */
+    /** Empties a slot and shifts the following keys back, so that no probe sequence has a gap. */
     private void removeAt(int hole) {
         size--;
         values[hole] = null;

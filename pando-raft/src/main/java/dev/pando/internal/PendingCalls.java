@@ -5,15 +5,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Those who wait for an answer of a member: if it stops first, they are told so. Nobody is kept who has been answered. Thread-safe. */
+/**
+ * Tracks calls that wait for a member's response, and fails them if the member stops first. Completed calls are
+ * forgotten. Thread-safe.
+ */
 public final class PendingCalls {
-    // Guarded by this; in order, so that simulated members end alike.
+    // Guarded by this. Insertion-ordered, so that simulated runs are deterministic.
     private final Map<Long, Runnable> waiting = new LinkedHashMap<>();
 
     private long lastNumber;
     private boolean hasStopped;
 
-    /** @param ifStopped completes the future */
+    /** @param ifStopped completes the future when the member stops */
     public void add(CompletableFuture<?> future, Runnable ifStopped) {
         boolean isLate;
         long number;
@@ -35,7 +38,7 @@ public final class PendingCalls {
         waiting.remove(number);
     }
 
-    /** The member has stopped. */
+    /** Fails all pending and later calls because the member has stopped. */
     public void stopped() {
         List<Runnable> left;
         synchronized (this) {

@@ -11,50 +11,51 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A loop with a thread of its own, which sleeps while there is nothing to do. Who brings a task with {@link #admit} or
- * {@link #executeHere} while it sleeps runs the loop's tasks itself, for a few turns at most: to wake a thread takes longer
- * than most tasks. Whoever runs them, one thread does at a time. The thread ends when the loop is closed.
+ * An event loop with its own thread, which sleeps while the loop is idle and ends when the loop is closed.
+ *
+ * <p>A caller of {@link #admit} or {@link #executeHere} that finds the loop idle runs the tasks itself, for a few
+ * batches at most, because waking a thread takes longer than most tasks. Only one thread runs tasks at a time.
  */
 public final class ThreadEventLoop implements EventLoop {
-    /** What tasks given by {@link #admit} may hold together before their givers wait. */
+    /** How many bytes the tasks queued by {@link #admit} may hold before further callers block. */
     private static final long MAX_ADMITTED_BYTES = 64 << 20;
 
-    /** Of a thread that lends itself, before the loop's own goes on. */
+    /** How many batches a calling thread runs before the loop's own thread takes over. */
     private static final int LENT_TURNS = 4;
 
-    /** Of the thread that asks. */
+    /** The loop that the current thread belongs to, if any. */
     private static final ThreadLocal<@Nullable ThreadEventLoop> OWN = new ThreadLocal<>();
 
     private final Consumer<Throwable> onFailure;
     private final Thread thread;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition wake = lock.newCondition();
-    private final Condition room = lock.newCondition();
+    private final Condition capacityFreed = lock.newCondition();
 
     // Guarded by lock.
     private ArrayDeque<Runnable> queue = new ArrayDeque<>();
     private final PriorityQueue<Scheduled> timers = new PriorityQueue<>();
     private long admittedBytes;
-    private int waitingForRoom;
+    private int blockedCallers;
     private long timersMade;
     private boolean closed;
 
-    /** Who runs tasks at the moment. */
+    /** The thread that is running tasks now. */
     private @Nullable Thread runner;
 
-    /** Whether the thread sleeps, and nobody has woken it. */
+    /** Whether the loop's thread is asleep and has not been signalled. */
     private boolean asleep;
 
-    /** The timer for which the thread wakes by itself; means something only while it is asleep. */
+    /** The timer at which the thread will wake up. Valid only while it is asleep. */
     private @Nullable Scheduled awaited;
 
-    // The runner's.
+    // Accessed only by the runner.
     private ArrayDeque<Runnable> batch = new ArrayDeque<>();
 
-    /** What those that were admitted held, and hold no more. */
+    /** Bytes of admitted tasks that have run but are not yet subtracted from {@link #admittedBytes}. */
     private long releasedBytes;
 
-    /** Set before the first task, then only read by who runs tasks. */
+    /** Set before the first task; afterwards only the runner reads it. */
     private volatile Runnable afterTasks = () -> {};
 
     public ThreadEventLoop(String name, ThreadFactory threads, Consumer<Throwable> onFailure) {
@@ -102,11 +103,11 @@ public final class ThreadEventLoop implements EventLoop {
         boolean runs;
         lock.lock();
         try {
-            waitingForRoom++;
+            blockedCallers++;
             while (admittedBytes >= MAX_ADMITTED_BYTES && !closed && Thread.currentThread() != runner) {
-                room.awaitUninterruptibly();
+                capacityFreed.awaitUninterruptibly();
             }
-            waitingForRoom--;
+            blockedCallers--;
             if (closed) {
                 return;
             }
@@ -156,7 +157,7 @@ public final class ThreadEventLoop implements EventLoop {
             queue.clear();
             timers.clear();
             wakeThread();
-            room.signalAll();
+            capacityFreed.signalAll();
         } finally {
             lock.unlock();
         }
@@ -169,7 +170,7 @@ public final class ThreadEventLoop implements EventLoop {
         }
     }
 
-    /** Runs what the calling thread has begun with, and some of what comes meanwhile. */
+    /** Runs the batch that the calling thread has claimed, and a few of the batches that follow. */
     private void lend() {
         boolean goesOn = true;
         for (int turn = 1; goesOn; turn++) {
@@ -188,7 +189,7 @@ public final class ThreadEventLoop implements EventLoop {
         }
     }
 
-    /** Whether the calling thread has tasks of its own to run. */
+    /** Whether the calling thread's own loop has queued tasks. */
     private static boolean isOwnLoopWaiting() {
         ThreadEventLoop own = OWN.get();
         return own != null && own.isWaiting();
@@ -217,12 +218,12 @@ public final class ThreadEventLoop implements EventLoop {
             try {
                 onFailure.accept(failure);
             } catch (Throwable another) {
-                failure.addSuppressed(another); // whoever runs the tasks goes on, or none would be run any more
+                failure.addSuppressed(another); // the runner must continue, or the loop would stall permanently
             }
         }
     }
 
-    /** Waits until there are tasks and it is the thread's to run them; false when the loop is closed. */
+    /** Waits until the loop's thread has claimed a batch. Returns false once the loop is closed. */
     private boolean awaitTasks() {
         lock.lock();
         try {
@@ -241,7 +242,7 @@ public final class ThreadEventLoop implements EventLoop {
         return false;
     }
 
-    /** Until there is something to do. While another thread runs tasks, until that is through. */
+    /** Sleeps until there is work. Ignores timers while another thread is the runner. */
     private void sleep() {
         asleep = true;
         awaited = runner == null ? timers.peek() : null;
@@ -251,7 +252,7 @@ public final class ThreadEventLoop implements EventLoop {
                 left = wake.awaitNanos(left);
             }
         } catch (InterruptedException e) {
-            // Nobody has a reason to interrupt a loop, which ends by being closed; it goes on.
+            // A loop ends by being closed, so it ignores interrupts.
         }
         asleep = false;
     }
@@ -278,7 +279,7 @@ public final class ThreadEventLoop implements EventLoop {
         }
     }
 
-    /** Takes all that is to be run now, due timers first, to run it on the calling thread; false if it can't. */
+    /** Claims all runnable tasks, due timers first, for the calling thread. Returns false if it got none. */
     private boolean begin() {
         if (runner != null || closed) {
             return false;
@@ -294,19 +295,19 @@ public final class ThreadEventLoop implements EventLoop {
         return true;
     }
 
-    /** What the calling thread has begun is through. */
+    /** Releases the claim after the calling thread has run its batch. */
     private void end() {
         runner = null;
         if (releasedBytes > 0) {
             admittedBytes -= releasedBytes;
             releasedBytes = 0;
-            if (waitingForRoom > 0) {
-                room.signalAll();
+            if (blockedCallers > 0) {
+                capacityFreed.signalAll();
             }
         }
     }
 
-    /** Those that were due first come first. */
+    /** Puts due timers at the front of the queue, earliest first. */
     private void addDueTimers() {
         Scheduled next = timers.peek();
         if (next == null || !next.isDue(nanoTime())) {

@@ -7,27 +7,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this member's callers append gathers here until the node takes all of it at once. Thread-safe.
+ * Batches the appends of this member's callers until the node takes them together. Thread-safe.
  *
- * <p>Who is alone is taken at once. What comes while others are under way waits until these are answered, and goes together then: it
- * shares their round's end, one message to each follower, and a sync.
+ * <p>A lone append is proposed immediately. Appends that arrive while a batch is in flight are proposed together once
+ * it completes, so they share one message per follower and one fsync.
  *
- * <p>Whoever has just been answered often appends again at once. If the first of them were sent off alone, all others would have to wait
- * for its sync before their own; and once they are apart they stay so. So a node that has answered many waits a moment until they are
- * back, no longer than about a sync takes. Where they don't come back, as with callers who don't wait for answers, that is seldom tried.
+ * <p>A caller whose append has just completed often appends again at once. If the first such caller were proposed
+ * alone, the others would wait for its fsync before their own, and the two groups would stay out of step. So after
+ * completing a batch, the node waits briefly for its callers to return, about as long as an fsync takes. If they do not
+ * return, as with asynchronous callers, the node tries this less and less often.
  *
- * <p>Nobody waits for longer than a millisecond here, however long a round takes: half of it for answers, and half for those who were
- * answered. And many don't wait at all.
+ * <p>No append waits here longer than 1 ms: half of it for the batch in flight, and half for returning callers.
  */
 public final class AppendBatcher {
-    /** So many go at once, whoever else may come. */
-    private static final int ENOUGH = 256;
+    /** A batch of this size is proposed without waiting for more. */
+    private static final int FULL_BATCH = 256;
 
-    /** The longest that is waited for answers since a group left, and then for others since the first of them were about to be answered. */
-    private static final long PATIENCE_NANOS = 500_000;
+    /** The longest wait for a batch in flight, and again for its callers to return. */
+    private static final long MAX_WAIT_NANOS = 500_000;
 
-    /** After so many times in vain, once in two to the power of it is enough to find out that it has changed. */
-    private static final int MOST_IN_VAIN = 6;
+    /** Bounds the back-off after unsuccessful waits: the node still tries once in 2^6 batches. */
+    private static final int MAX_MISSES = 6;
 
     private final EventLoop node;
     private final Consumer<List<PendingAppend<?>>> taker;
@@ -36,33 +36,33 @@ public final class AppendBatcher {
     private List<PendingAppend<?>> appends = new ArrayList<>();
     private boolean closed;
 
-    /** The node takes them when there are so many. */
+    /** The batch size at which the node takes the appends. */
     private int wanted = 1;
 
-    // The node's loop's.
+    // The fields below belong to the node's loop.
 
-    /** Empty: takes turns with {@link #appends}. Null while the taker has it. */
+    /** An empty list that alternates with {@link #appends}. Null while the taker holds it. */
     private @Nullable List<PendingAppend<?>> spare;
 
-    /** Ends the wait for others; null while nobody is waited for. */
-    private EventLoop.@Nullable Timer patience;
+    /** Ends the current wait; null while the node is not waiting. */
+    private EventLoop.@Nullable Timer timeout;
 
-    /** Whether those are waited for who were answered, and not for answers. */
+    /** Whether the node is waiting for returning callers rather than for a batch in flight. */
     private boolean areExpected;
 
-    /** How often in a row they did not come back, up to a bound. */
-    private int inVain;
+    /** How many consecutive waits for returning callers were unsuccessful, up to a bound. */
+    private int misses;
 
-    /** How often it was not tried since. */
+    /** How many waits were skipped since the last one. */
     private int skipped;
 
-    /** @param taker is given what has come, on the node's loop, in a list that it may not keep */
+    /** @param taker receives each batch on the node's loop, in a list that it must not keep */
     AppendBatcher(EventLoop node, Consumer<List<PendingAppend<?>>> taker) {
         this.node = node;
         this.taker = taker;
     }
 
-    /** Called by any thread; false if nothing is taken any more. */
+    /** Queues an append. Returns false if the batcher is closed. Called by any thread. */
     public boolean add(PendingAppend<?> append) {
         boolean isDue;
         synchronized (this) {
@@ -78,17 +78,17 @@ public final class AppendBatcher {
         return true;
     }
 
-    /** So many callers are about to be answered. Called on the node's loop. */
+    /** Reports that this many callers' appends are about to complete. Called on the node's loop. */
     void answered(int callers) {
         if (callers == 0) {
             return;
         }
         int together = callers + (areExpected ? wanted() : size());
         if (areExpected) {
-            await(together); // not for longer
+            await(together); // keeps the current deadline
         } else if (together > 1 && isToBeTried()) {
             stopWaiting();
-            patience = node.schedule(PATIENCE_NANOS, this::giveUp);
+            timeout = node.schedule(MAX_WAIT_NANOS, this::giveUp);
             areExpected = true;
             await(together);
         } else {
@@ -97,7 +97,7 @@ public final class AppendBatcher {
     }
 
     private boolean isToBeTried() {
-        if (skipped < (1 << inVain) - 1) {
+        if (skipped < (1 << misses) - 1) {
             skipped++;
             return false;
         }
@@ -106,9 +106,9 @@ public final class AppendBatcher {
     }
 
     private void haveCome() {
-        if (size() >= wanted()) { // otherwise they were taken meanwhile
+        if (size() >= wanted()) { // otherwise the batch was taken in the meantime
             if (areExpected) {
-                inVain = 0;
+                misses = 0;
             }
             handOverAll();
         }
@@ -117,7 +117,7 @@ public final class AppendBatcher {
     private void await(int number) {
         boolean haveCome;
         synchronized (this) {
-            wanted = Math.min(ENOUGH, number);
+            wanted = Math.min(FULL_BATCH, number);
             haveCome = appends.size() >= wanted;
         }
         if (haveCome) {
@@ -127,19 +127,19 @@ public final class AppendBatcher {
 
     private void giveUp() {
         if (areExpected) {
-            inVain = Math.min(MOST_IN_VAIN, inVain + 1);
+            misses = Math.min(MAX_MISSES, misses + 1);
         }
         handOverAll();
     }
 
     private void stopWaiting() {
-        if (patience != null) {
-            patience.cancel();
-            patience = null;
+        if (timeout != null) {
+            timeout.cancel();
+            timeout = null;
         }
     }
 
-    /** Whoever is awaited: what has come by now goes before whatever the node does next. Called on its loop. */
+    /** Passes on the queued appends now, ahead of whatever the node does next. Called on the node's loop. */
     void handOverAll() {
         stopWaiting();
         areExpected = false;
@@ -147,13 +147,13 @@ public final class AppendBatcher {
         synchronized (this) {
             if (appends.isEmpty()) {
                 wanted = 1;
-                return; // without the list, to which others may add now
+                return; // keep the list, which other threads may add to now
             }
             taken = appends;
             appends = spare == null ? new ArrayList<>() : spare;
-            wanted = ENOUGH;
+            wanted = FULL_BATCH;
         }
-        patience = node.schedule(PATIENCE_NANOS, this::giveUp);
+        timeout = node.schedule(MAX_WAIT_NANOS, this::giveUp);
         spare = null;
         taker.accept(taken);
         taken.clear();
@@ -168,7 +168,7 @@ public final class AppendBatcher {
         return wanted;
     }
 
-    /** Nothing is taken any more. What had come, and was not handed over. */
+    /** Closes the batcher and returns the appends that were still queued. */
     public synchronized List<PendingAppend<?>> close() {
         closed = true;
         List<PendingAppend<?>> left = appends;

@@ -26,23 +26,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of appends into the leader's log. Appends come from this member's own session, from clients that are
- * connected here, and, where this member leads, from other members that forward theirs. Whoever sent one sees on its own
- * side when it was applied; only refusals travel back. Owned by the node's loop.
+ * Routes appends into the leader's log. They come from this member's own session, from clients connected here and, on
+ * the leader, from other members. A sender learns of success when its own member applies the entry; only rejections
+ * travel back. Runs on the node's loop.
  *
- * <p>Whoever reads the log knows which sessions there are. A member takes what was appended in its session for its own: so a leader takes
- * what is for a session with an owner from that member alone, and not what clients have sent to it. Clients have numbers that the log does not
- * say: see {@code ClientConnection}.
+ * <p>Session ids are visible to every reader of the log, and a member treats all entries of its session as its own. So
+ * the leader accepts entries for a member's session only from that member, never from clients or on their behalf.
+ * Clients use secret numbers instead: see {@code ClientConnection}.
  *
- * <p>A leader takes appends only after it has applied an entry of its own term: from then on {@link #admission} is the
- * exact table of sessions at the end of its log (see {@link SessionTable}). What comes before that, and while leadership
- * is being handed over (§3.10), waits here: it goes in if this leader leads on, and otherwise its sender sends it to the
- * next one.
+ * <p>A leader accepts appends only after it has applied an entry of its own term. From then on, {@link #admission} is
+ * the exact session table at the end of its log (see {@link SessionTable}). Appends that arrive earlier, or during a
+ * leadership transfer (§3.10), wait here. They are proposed if this member stays leader; otherwise their senders retry
+ * with the next leader.
  *
- * <p>That table is expired with the time of the last entry in this leader's log before anything is looked up in it, and
- * not each time that an entry gets into the log: that comes to the same (see there). The times of entries that the rules
- * append by themselves count by that as well, those included that were appended before the table was copied and not applied
- * by then.
+ * <p>Before each lookup, the table is expired with the time of the leader's last entry, which is equivalent to expiring
+ * it with every entry. That also covers entries that the Raft core appends by itself, including those not yet applied
+ * when the table was copied.
  */
 public final class AppendRouter {
     private static final long MAX_WAITING_BYTES = 16 << 20;
@@ -53,24 +52,24 @@ public final class AppendRouter {
     private final MachineRegistry registry;
     private final @Nullable CommandResultSource results;
 
-    /** The sessions at the end of this leader's log; null unless it leads and is ready. */
+    /** The sessions at the end of this leader's log; null unless this member is a leader that is ready. */
     private @Nullable SessionTable admission;
 
-    /** The configuration that {@link #admission} has taken into account. */
+    /** The index of the configuration that {@link #admission} reflects. */
     private long admittedConfigurationIndex;
 
-    /** Came while this leader could take nothing. */
+    /** Requests that arrived while this leader could not accept them. */
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
     private long waitingBytes;
 
-    /** The connection of each client's session that is used through this member. */
+    /** The connection of each client session that is used through this member. */
     private final Map<Long, Connection> attached = new TreeMap<>();
 
-    /** Who wants to hear that a session is open. */
+    /** The clients that wait for a session to open, by session id. */
     private final Map<Long, Opening> opening = new TreeMap<>();
 
-    /** Sessions whose opening was forwarded, by the id of that request. */
+    /** Sessions whose open request was forwarded, by the id of that request. */
     private final Map<Long, Long> forwardedOpenings = new HashMap<>();
 
     private record Opening(Connection connection, long requestId) {}
@@ -88,7 +87,7 @@ public final class AppendRouter {
         this.node = node;
     }
 
-    /** From a client that is connected here. */
+    /** Handles an append from a client that is connected to this member. */
     public void fromClient(Connection connection, Packet.Append append) {
         Session known = sessions.get(append.session());
         attached.put(append.session(), connection);
@@ -117,17 +116,17 @@ public final class AppendRouter {
         }
     }
 
-    /** From this member's own session. */
+    /** Handles an append from this member's own session. */
     public void fromHere(Packet.Append append) {
         route(append, node.self(), refused -> ownSession.refused(refused.refusal()));
     }
 
-    /** From a member that takes this one for the leader: of its own session, or forwarded for a client. */
+    /** Handles an append that another member sent to this one as leader, for itself or for a client. */
     public void fromMember(Connection connection, MemberId sender, Packet.Append append) {
         propose(append, append.forwarded() ? null : sender, refused -> node.answer(connection, refused));
     }
 
-    /** The leader did not take what this member forwarded. */
+    /** Passes the leader's rejection of a forwarded append on to its sender. */
     public void refused(Packet.AppendRefused refused) {
         if (refused.session() == ownSession.id()) {
             ownSession.refused(refused.refusal());
@@ -139,7 +138,7 @@ public final class AppendRouter {
         }
     }
 
-    /** What came of a session's commands. */
+    /** Sends command results to the session's client. */
     public void toClient(long session, Packet packet) {
         Connection client = attached.get(session);
         if (client != null) {
@@ -167,13 +166,13 @@ public final class AppendRouter {
         MemberId owner = open.owner();
         if (owner != null && !owner.equals(sender)) {
             back.accept(new Packet.Refusal(
-                    Packet.Refusal.Code.INVALID, null, "A member opens sessions of its own, and of its clients."));
+                    Packet.Refusal.Code.INVALID, null, "A member may open sessions only for itself and for its clients."));
             return;
         }
         proposeSession(open.session(), owner, open.ttlMs(), back);
     }
 
-    /** Whether the refusal was of an opening that this member forwarded. */
+    /** Handles the rejection if it answers a forwarded open request, and returns whether it did. */
     public boolean refused(Packet.Refused refused) {
         Long session = forwardedOpenings.remove(refused.requestId());
         if (session == null) {
@@ -183,7 +182,7 @@ public final class AppendRouter {
         return true;
     }
 
-    /** These entries were applied: their senders, where they are connected here, hear of it. */
+    /** Acknowledges applied entries to the clients that are connected to this member. */
     public void applied(List<LogEntry> entries) {
         Session.@Nullable Run run = null;
         long session = 0;
@@ -196,7 +195,7 @@ public final class AppendRouter {
                 report(entry.session(), new Session.Run(0, 0, entry.index(), entry.term()));
             }
             if (entry.sequence() == 0 || entry.machine() != 0 || !attached.containsKey(entry.session())) {
-                continue; // what came of commands is said when they are carried out
+                continue; // commands are answered when the state machine applies them
             }
             if (run != null && session == entry.session() && follows(run, entry)) {
                 run = new Session.Run(run.firstSequence(), run.count() + alike.size(), run.firstIndex(), run.term());
@@ -210,14 +209,14 @@ public final class AppendRouter {
         becomeReady();
     }
 
-    /** There is another leader or none: what was forwarded may be lost. */
+    /** Asks clients to retry, because the leader changed and forwarded requests may be lost. */
     public void leaderChanged() {
         admission = null;
         waiting.clear();
         waitingBytes = 0;
         forwardedOpenings.clear();
         Packet.Refusal again = new Packet.Refusal(
-                Packet.Refusal.Code.BUSY, null, "The leader has changed; send what is not acknowledged again.");
+                Packet.Refusal.Code.BUSY, null, "The leader has changed; retry all unacknowledged appends.");
         attached.forEach(
                 (session, connection) -> node.answer(connection, new Packet.AppendRefused(session, 0, again, 0)));
         opening.forEach((session, who) -> node.answer(who.connection(), new Packet.Refused(who.requestId(), again)));
@@ -225,7 +224,7 @@ public final class AppendRouter {
         becomeReady();
     }
 
-    /** A client that has many sessions has nothing more under way in this one, or is told nothing more of it. */
+    /** Stops reporting on one session of a client that uses many: it is idle, or was evicted from the connection. */
     public void detach(long session, Connection connection) {
         CommandResultSource machines = results;
         if (attached.remove(session, connection) && machines != null) {
@@ -286,7 +285,7 @@ public final class AppendRouter {
                 append.session(), append.opened(), append.firstSequence(), true, append.machine(), append.payloads());
     }
 
-    /** @param sender in whose own session it is; null for a client */
+    /** @param sender the member whose own session this is; null for a client */
     private void route(Packet.Append append, @Nullable MemberId sender, Consumer<Packet.AppendRefused> back) {
         if (node.leads()) {
             propose(append, sender, back);
@@ -301,10 +300,10 @@ public final class AppendRouter {
             return;
         }
         SessionTable table = admission;
-        if (table == null || isHandingOver()) {
+        if (table == null || isTransferring()) {
             long bytes = PeerConnections.weight(append);
             if (!waitUntilReady(bytes, () -> propose(append, sender, back))) {
-                back.accept(refusal(append, busy("The leader changes, or has only just changed; send it again."), 0));
+                back.accept(refusal(append, busy("The leader is changing or has just changed; retry."), 0));
             }
             return;
         }
@@ -313,7 +312,7 @@ public final class AppendRouter {
             refuseUnknownSession(append, back);
         } else if (!Objects.equals(session.owner(), sender)) {
             back.accept(refusal(
-                    append, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, "The session is another one's."), 0));
+                    append, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, "The session belongs to another member or client."), 0));
         } else if (isRenewal(append)) {
             renew(append, session, back);
         } else {
@@ -322,9 +321,9 @@ public final class AppendRouter {
     }
 
     /**
-     * The session that an append is of; null if that is gone. A request to open it that came late, from a member that had
-     * stopped for a while, may have opened its id once more: that is another session, which knows nothing of what was
-     * appended in the former one, so that a late append would take effect twice in it.
+     * Returns the append's session, or null if it is gone. A delayed open request, from a member that was paused, may
+     * have reopened the id. That is a different session, which does not know the earlier appends, so a delayed append
+     * would take effect twice in it.
      */
     private static @Nullable Session sessionOf(Packet.Append append, @Nullable Session known) {
         return known != null && known.openedIndex() == append.opened() ? known : null;
@@ -334,31 +333,31 @@ public final class AppendRouter {
         return append.payloads().isEmpty();
     }
 
-    /** Members' sessions live without it. */
+    /** Renews a client's session. Members' sessions do not expire. */
     private void renew(Packet.Append append, Session session, Consumer<Packet.AppendRefused> back) {
         if (session.owner() != null) {
             return;
         }
         long index = node.propose(SessionTable.renewal(session.id()));
         if (index == 0) {
-            back.accept(refusal(append, busy("The leader has too much under way; send it again."), 0));
+            back.accept(refusal(append, busy("The leader has too many entries in flight; retry."), 0));
         } else {
             session.renew(index, node.core().lastTimeMs());
         }
     }
 
     /**
-     * A leader that was deposed and does not know it yet may miss a session that its successor has opened: only one that
-     * a majority still follows may say that there is none.
+     * Confirms leadership with a quorum before it reports a session as unknown. A deposed leader may be missing a
+     * session that its successor opened.
      */
     private void refuseUnknownSession(Packet.Append append, Consumer<Packet.AppendRefused> back) {
         node.ask(id -> new Event.Read(id), outcome -> {
             if (outcome instanceof Outcome.ReadIndex) {
                 String detail =
-                        "The session is not open: nothing was heard of it for too long, or others were used more lately.";
+                        "The session is not open: it expired or was evicted (limit: 4,096 client sessions).";
                 back.accept(refusal(append, new Packet.Refusal(Packet.Refusal.Code.NO_SESSION, null, detail), 0));
             } else {
-                back.accept(refusal(append, busy("It is not certain who leads; send it again."), 0));
+                back.accept(refusal(append, busy("This member could not confirm that it is the leader; retry."), 0));
             }
         });
     }
@@ -371,22 +370,22 @@ public final class AppendRouter {
                     new Packet.Refusal(
                             Packet.Refusal.Code.OUT_OF_SEQUENCE,
                             null,
-                            "The session is at %d; send from there on.".formatted(next)),
+                            "The session expects sequence number %d; retry from there.".formatted(next)),
                     next));
             return;
         }
-        // What is in the log already is not appended again; its sender sees it applied.
-        int repeated =
+        // Skip duplicates: their sender gets its acknowledgement when the original entries are applied.
+        int duplicates =
                 (int) Math.min(next - append.firstSequence(), append.payloads().size());
-        List<byte[]> fresh = repeated == 0
+        List<byte[]> fresh = duplicates == 0
                 ? append.payloads()
-                : append.payloads().subList(repeated, append.payloads().size());
+                : append.payloads().subList(duplicates, append.payloads().size());
         if (fresh.isEmpty()) {
             return;
         }
-        boolean isOrder = append.machine() == MachineRegistry.SKIP_COMMANDS.id();
-        String misdirected = isOrder && session.owner() == null
-                ? "Members alone have commands skipped."
+        boolean isSkip = append.machine() == MachineRegistry.SKIP_COMMANDS.id();
+        String misdirected = isSkip && session.owner() == null
+                ? "Only a member can skip a command; clients cannot."
                 : registry.misdirected(append.machine());
         if (misdirected != null) {
             back.accept(refusal(append, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, misdirected), next));
@@ -399,7 +398,7 @@ public final class AppendRouter {
                         new Packet.Refusal(
                                 Packet.Refusal.Code.INVALID,
                                 null,
-                                "A payload has " + payload.length + " bytes; this cluster takes " + node.maxEntryBytes()
+                                "A payload has " + payload.length + " bytes; this cluster's limit is " + node.maxEntryBytes()
                                         + "."),
                         next));
                 return;
@@ -407,7 +406,7 @@ public final class AppendRouter {
         }
         long first = node.propose(new Proposal(EntryKind.DATA, append.session(), next, append.machine(), fresh));
         if (first == 0) {
-            back.accept(refusal(append, busy("The leader has too much under way; send it again."), next));
+            back.accept(refusal(append, busy("The leader has too many entries in flight; retry."), next));
         } else {
             session.append(
                     new Session.Run(next, fresh.size(), first, node.term()),
@@ -445,9 +444,9 @@ public final class AppendRouter {
             return;
         }
         SessionTable table = admission;
-        if (table == null || isHandingOver()) {
+        if (table == null || isTransferring()) {
             if (!waitUntilReady(64, () -> proposeSession(session, owner, ttlMs, back))) {
-                back.accept(busy("The leader changes, or has only just changed; ask again."));
+                back.accept(busy("The leader is changing or has just changed; retry."));
             }
             return;
         }
@@ -462,13 +461,13 @@ public final class AppendRouter {
         Proposal proposal = SessionTable.opening(session, owner, ttlMs);
         long index = node.propose(proposal);
         if (index == 0) {
-            back.accept(busy("The leader has too much under way; ask again."));
+            back.accept(busy("The leader has too many entries in flight; retry."));
         } else {
             table.open(session, proposal.payloads().get(0), index, node.core().lastTimeMs());
         }
     }
 
-    /** The table, with the latest configuration and the time of this leader's last entry taken into account. */
+    /** Updates the table for the latest configuration and the time of this leader's last entry, and returns it. */
     private SessionTable current(SessionTable table) {
         if (node.core().configuration().index() != admittedConfigurationIndex) {
             admittedConfigurationIndex = node.core().configuration().index();
@@ -487,19 +486,19 @@ public final class AppendRouter {
         return true;
     }
 
-    private boolean isHandingOver() {
+    private boolean isTransferring() {
         return node.core().transferTarget() != null;
     }
 
-    /** This leader goes on with what waits where a transfer has come to nothing, or a snapshot has brought it into its own term. */
+    /** Resumes waiting requests after a failed transfer, or after a snapshot brought this leader into its own term. */
     public void tick() {
         becomeReady();
         takeWhatWaits();
     }
 
     /**
-     * Once an entry of this leader's own term was applied, what is applied is all that other leaders ever appended;
-     * since then only configurations can have been.
+     * Starts accepting appends once an entry of this leader's term is applied. All entries of earlier leaders are then
+     * applied, and only configurations can have been appended since.
      */
     private void becomeReady() {
         if (admission != null || !node.leads() || !node.hasAppliedOwnTerm()) {
@@ -512,7 +511,7 @@ public final class AppendRouter {
     }
 
     private void takeWhatWaits() {
-        if (admission == null || isHandingOver()) {
+        if (admission == null || isTransferring()) {
             return;
         }
         waitingBytes = 0;

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands of this member's callers for one machine that are committed, and follow one another in their session and in the log: their results are
- * due. They are settled in that order. Made by the node's loop, owned by the machines' from then on; the answers are for another to run.
+ * Committed commands of this member's callers that await their results. They are for one state machine, are consecutive
+ * in their session and in the log, and are settled in that order. The node's loop creates the object; the state
+ * machines' loop then owns it, and another loop runs the completions.
  */
 public final class CommittedCommands {
     private final long session;
@@ -19,14 +20,14 @@ public final class CommittedCommands {
     private final PendingAppend<?>[] commands;
     private final CommandOutcome<?>[] outcomes;
 
-    // Places in these: before the first there are answers; before the second, outcomes; from the third on, all were
-    // given up.
+    // Positions in the arrays: commands before "answered" have a completion, those before "settled" have an outcome,
+    // and those from "end" on were abandoned.
     private int answered;
     private int settled;
     private int end;
 
     /**
-     * @param firstIndex the machines have come to the first command when they have come to this index
+     * @param firstIndex an index by which the state machines have applied the first command
      * @param commands each a {@link PendingCommand}
      */
     CommittedCommands(long session, long firstSequence, long firstIndex, PendingAppend<?>... commands) {
@@ -46,14 +47,14 @@ public final class CommittedCommands {
         return settled == end;
     }
 
-    /** A command was carried out: the next of these, or anybody else's. */
+    /** Records the outcome of an applied command, if it is the next one of these. */
     public void carriedOut(long itsSession, long sequence, CommandOutcome<?> outcome) {
         if (itsSession == session && sequence == firstSequence + settled) {
             outcomes[settled++] = outcome;
         }
     }
 
-    /** Adds the answers to those that were carried out since the last time. */
+    /** Adds the completions of the commands that were applied since the last call. */
     public void answerInto(List<Runnable> answers) {
         int from = answered;
         int to = settled;
@@ -67,7 +68,10 @@ public final class CommittedCommands {
         }
     }
 
-    /** Adds the answers to all up to an index, which the machines have reached: from what is kept, where they were not seen to be carried out. */
+    /**
+     * Adds the completions of all commands up to an applied index. Outcomes that were not observed come from the result
+     * cache.
+     */
     public void answerUpTo(long index, ResultCache results, List<Runnable> answers) {
         answerInto(answers);
         while (settled < end && firstIndex + settled <= index) {
@@ -81,11 +85,11 @@ public final class CommittedCommands {
             return () -> command.carriedOut(kept);
         }
         RaftException lost = new OutcomeUnknownException(
-                "The command has taken effect, once; its result is not known any more, since a snapshot took its place.");
+                "The command has taken effect, once, but its result is no longer known because a snapshot replaced its entry.");
         return () -> command.fail(lost);
     }
 
-    /** Takes out those from an index on that are not settled: nothing will come of them here. */
+    /** Removes and returns the unsettled commands from this index on, which this member will not apply. */
     public List<PendingAppend<?>> giveUpFrom(long index) {
         int before = end;
         end = (int) Math.max(settled, Math.min(end, index - firstIndex));

@@ -18,58 +18,58 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of this member's own callers (§6.3): gives their payloads numbers, sends them to whoever leads, again
- * whenever they may have been lost, and completes them when this member itself has applied them. A new one at each start
- * of the member, opened when first needed. Owned by the node's loop.
+ * The session of this member's local callers (§6.3). It numbers their payloads, sends them to the leader, retries them
+ * whenever they may have been lost, and completes them when this member has applied them. Each start of the member has
+ * a new session, opened on first use. Runs on the node's loop.
  */
 public final class MemberSession {
     private static final int MAX_PACKET_BYTES = 512 << 10;
 
-    /** A packet has no more entries than this, or not many, unless they are small. */
+    /** Bounds the initial capacity of a packet's payload list. Only packets of small entries exceed it. */
     private static final int USUAL_PACKET = 2048;
 
     private static final int MAX_IN_FLIGHT = 16_384;
     private static final long MAX_IN_FLIGHT_BYTES = 32 << 20;
-    private static final int MAX_PAUSE_TICKS = 16;
+    private static final int MAX_BACKOFF_TICKS = 16;
 
     private final AppendBatcher gathering;
     private final Route route;
-    private final int patienceTicks;
+    private final int retryTicks;
 
-    /** Without a number yet. */
+    /** Appends without a sequence number. */
     private final ArrayDeque<PendingAppend<?>> unsent = new ArrayDeque<>();
 
-    /** With the numbers before {@link #nextSequence}, not yet applied. */
+    /** Appends that are numbered, up to {@link #nextSequence}, but not yet applied. */
     private final ArrayDeque<PendingAppend<?>> inFlight = new ArrayDeque<>();
 
-    /** The last of those in flight, as far as they are to be sent (again). */
+    /** The suffix of {@link #inFlight} that must still be sent or retried. */
     private final ArrayDeque<PendingAppend<?>> toSend = new ArrayDeque<>();
 
     private long inFlightBytes;
     private long session;
     private boolean open;
 
-    /** Where the entry stands that opened it; says nothing before that. */
+    /** The index of the entry that opened the session. Valid only while it is open. */
     private long openedIndex;
 
     private long nextSequence = 1;
 
-    /** Ticks to wait before anything is sent again. */
-    private int pausedTicks;
+    /** Ticks left before the next retry. */
+    private int ticksUntilRetry;
 
-    /** How long the next pause is. */
-    private int patience = 1;
+    /** The length of the next back-off, in ticks. */
+    private int backoffTicks = 1;
 
     private int ticksWithoutProgress;
 
-    /** Why nothing more is taken; null as long as it is. */
+    /** Why new appends are rejected; null while they are accepted. */
     private @Nullable String refusal;
 
     private @Nullable RaftException closed;
 
-    /** What a session needs of its node. */
+    /** What the session needs from its node. */
     public interface Route {
-        /** On its way to the leader, or refused: then {@link #refused} is called, perhaps before this returns. */
+        /** Sends the append to the leader. On rejection, {@link #refused} is called, possibly before this returns. */
         void append(Packet.Append append);
 
         void open(long session);
@@ -77,20 +77,20 @@ public final class MemberSession {
         /** 64 random bits, not 0. */
         long random();
 
-        /** Completes futures, in this order, away from the node's loop. */
+        /** Runs completions in this order, off the node's loop. */
         void complete(List<Runnable> completions);
 
-        /** These commands are committed: their results are due. In the order of the log. */
+        /** Registers committed commands that await their results, in log order. */
         void claim(List<CommittedCommands> committed);
     }
 
-    public MemberSession(EventLoop node, Route route, int patienceTicks) {
+    public MemberSession(EventLoop node, Route route, int retryTicks) {
         this.gathering = new AppendBatcher(node, this::add);
         this.route = route;
-        this.patienceTicks = patienceTicks;
+        this.retryTicks = retryTicks;
     }
 
-    /** 0 before the first append. */
+    /** Returns the session id, or 0 before the first append. */
     public long id() {
         return session;
     }
@@ -99,7 +99,7 @@ public final class MemberSession {
         return unsent.isEmpty() && inFlight.isEmpty();
     }
 
-    /** How many appends have no answer yet. */
+    /** How many appends have not completed. */
     public int size() {
         return unsent.size() + inFlight.size();
     }
@@ -117,18 +117,18 @@ public final class MemberSession {
         pump();
     }
 
-    /** What was appended before is finished, and nothing more begun. */
+    /** Rejects new appends. Earlier ones still complete. */
     public void refuseMore(String why) {
         gathering.handOverAll();
         refusal = why;
     }
 
-    /** It was thought better of. */
+    /** Accepts appends again. */
     public void takeMore() {
         refusal = null;
     }
 
-    /** Our entries from this one on are in the log for good. */
+    /** Completes this session's appends among the applied entries. */
     public void applied(List<LogEntry> entries) {
         if (session == 0) {
             return;
@@ -153,7 +153,7 @@ public final class MemberSession {
 
     private void applied(EntryRun run, List<Runnable> completions, List<CommittedCommands> claims) {
         ticksWithoutProgress = 0;
-        patience = 1;
+        backoffTicks = 1;
         LogEntry first = run.first();
         if (first.kind() == EntryKind.SESSION) {
             opened(first.index());
@@ -182,7 +182,7 @@ public final class MemberSession {
         return nextSequence - inFlight.size();
     }
 
-    /** The first so many are in flight no more. */
+    /** Removes and returns the first {@code count} appends in flight. */
     private PendingAppend<?>[] land(int count) {
         PendingAppend<?>[] landed = new PendingAppend<?>[count];
         for (int i = 0; i < count; i++) {
@@ -196,12 +196,12 @@ public final class MemberSession {
         return landed;
     }
 
-    /** Where what is appended comes from. */
+    /** The batcher through which callers submit appends. */
     public AppendBatcher gathering() {
         return gathering;
     }
 
-    /** Once: if its id is opened again it was lost in between, and whoever leads says so. */
+    /** Records only the first opening. If the id is opened again, the session was lost, which the leader reports. */
     private void opened(long index) {
         if (!open) {
             open = true;
@@ -209,12 +209,12 @@ public final class MemberSession {
         }
     }
 
-    /** A snapshot took the place of entries, ours perhaps among them: what became of these is in the sessions. */
+    /** Settles appends in flight from an installed snapshot's session table, since it may cover their entries. */
     public void installed(SessionTable sessions) {
         Session own = session == 0 ? null : sessions.get(session);
         if (own == null || (open && own.openedIndex() != openedIndex)) {
             if (open) {
-                loseSession("it is not in the snapshot that took the place of the log");
+                loseSession("it is not in the snapshot that replaced the log");
             }
             return;
         }
@@ -243,28 +243,28 @@ public final class MemberSession {
             return () -> append.complete(where);
         }
         RaftException unknown = new OutcomeUnknownException(
-                "The append was committed, once, but a snapshot took the place of its entry: where it stood is not known any"
-                        + " more.");
+                "The append was committed, once, but its index is no longer known because a snapshot replaced"
+                        + " its entry.");
         return () -> append.fail(unknown);
     }
 
-    /** The leader, or somebody on the way, did not take something of ours. */
+    /** Handles a rejection by the leader, or by a member on the way to it. */
     void refused(Packet.Refusal refusal) {
-        boolean isForGood = refusal.code() == Packet.Refusal.Code.NO_SESSION
-                || refusal.code() == Packet.Refusal.Code.INVALID; // what comes after it would wait for it for ever
-        if (isForGood && open) {
+        boolean isPermanent = refusal.code() == Packet.Refusal.Code.NO_SESSION
+                || refusal.code() == Packet.Refusal.Code.INVALID; // later appends would wait for the rejected one forever
+        if (isPermanent && open) {
             loseSession(refusal.detail());
         }
-        // One refusal of many that come together; longer each time that nothing was applied in between.
-        if (pausedTicks == 0) {
-            patience = refusal.code() == Packet.Refusal.Code.BUSY ? Math.min(MAX_PAUSE_TICKS, 2 * patience) : 1;
-            pausedTicks = patience;
+        // Back off once per burst of rejections, and longer each time that nothing was applied in between.
+        if (ticksUntilRetry == 0) {
+            backoffTicks = refusal.code() == Packet.Refusal.Code.BUSY ? Math.min(MAX_BACKOFF_TICKS, 2 * backoffTicks) : 1;
+            ticksUntilRetry = backoffTicks;
         }
     }
 
-    /** There is a new leader, or a way to it: what was sent may be lost. */
+    /** Retries all appends in flight, because the leader or the connection to it has changed. */
     public void leaderChanged() {
-        pausedTicks = 0;
+        ticksUntilRetry = 0;
         sendAllAgain();
         pump();
     }
@@ -274,15 +274,15 @@ public final class MemberSession {
         if (isIdle()) {
             return;
         }
-        if (pausedTicks > 0 && --pausedTicks == 0) {
+        if (ticksUntilRetry > 0 && --ticksUntilRetry == 0) {
             sendAllAgain();
-        } else if (++ticksWithoutProgress >= patienceTicks) {
+        } else if (++ticksWithoutProgress >= retryTicks) {
             sendAllAgain();
         }
         pump();
     }
 
-    /** Nothing more will come of it. */
+    /** Fails all pending appends because the member has stopped. */
     public void close(RaftException cause) {
         closed = cause;
         List<Runnable> completions = new ArrayList<>();
@@ -324,7 +324,7 @@ public final class MemberSession {
             session = route.random();
             route.open(session);
         }
-        while (open && pausedTicks == 0) {
+        while (open && ticksUntilRetry == 0) {
             long sequence = nextSequence - toSend.size();
             PendingAppend<?> first = next();
             if (first == null) {
@@ -335,7 +335,7 @@ public final class MemberSession {
         }
     }
 
-    /** As many as go in one packet: commands of the same machine. */
+    /** Collects the payloads of one packet, which are all for the same state machine. */
     private List<byte[]> payloadsFrom(PendingAppend<?> first) {
         List<byte[]> payloads = new ArrayList<>(Math.min(USUAL_PACKET, 1 + toSend.size() + unsent.size()));
         long bytes = 0;
@@ -353,7 +353,7 @@ public final class MemberSession {
         return payloads;
     }
 
-    /** Those that are to be sent again come first. */
+    /** Returns the next append to send. Retries come first. */
     private @Nullable PendingAppend<?> next() {
         PendingAppend<?> again = toSend.poll();
         return again == null ? numberNext() : again;
@@ -379,7 +379,7 @@ public final class MemberSession {
         List<Runnable> completions = new ArrayList<>();
         for (PendingAppend<?> append : inFlight) {
             RaftException unknown = new OutcomeUnknownException("The append was sent, and its session is gone ("
-                    + detail + "): it may have been committed, once. It is not sent again.");
+                    + detail + "): it may have been committed, once. Pando does not retry it.");
             completions.add(() -> append.fail(unknown));
         }
         inFlight.clear();

@@ -6,17 +6,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
- * Something of one of this member's callers, on its way into the log, and the future that the caller has of it: the only object that there is for
- * each entry. What appends have in common is elsewhere, so that it takes 32 bytes.
+ * A local caller's append on its way into the log, and also the caller's future. It is the only object allocated per
+ * entry; shared state lives elsewhere, so that it takes 32 bytes.
  *
- * <p>However it ends, and whoever ends it, what it has held of {@link PendingBytesLimiter} is given back once: before anybody hears of it, so that whoever
- * appends again at once finds its room.
+ * <p>However the append ends, it releases its bytes in {@link PendingBytesLimiter} exactly once, before the caller is
+ * notified. A caller that appends again at once therefore finds the capacity free.
  */
 public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permits PendingPayload, PendingCommand {
-    /** Has no sequence number yet: can be withdrawn without a trace. */
+    /** The append has no sequence number yet, and can be withdrawn without a trace. */
     private static final int QUEUED = 0;
 
-    /** Has one: it stays, since those after it can't take effect without it. */
+    /** The append has a sequence number and cannot be withdrawn, since later ones depend on it. */
     private static final int SENT = 1;
 
     private static final int WITHDRAWN = 2;
@@ -29,7 +29,7 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
     private static final AtomicIntegerFieldUpdater<PendingAppend> STATE =
             AtomicIntegerFieldUpdater.newUpdater(PendingAppend.class, "state");
 
-    /** The phase; above it, the bytes of room that it holds: 0 before and afterwards. */
+    /** The low bits hold the phase, and the others the bytes reserved in the limiter (0 if none are). */
     private volatile int state;
 
     private byte[] payload;
@@ -38,27 +38,27 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
         this.payload = payload;
     }
 
-    /** That it is a command for, 0 for none. */
+    /** The id of the command's state machine, or 0 for a raw append. */
     abstract int machine();
 
     abstract PendingBytesLimiter room();
 
-    /** Until it is {@linkplain #releasePayload released}. */
+    /** Returns the payload, until it is {@linkplain #releasePayload released}. */
     public final byte[] payload() {
         return payload;
     }
 
-    /** It will not be sent, or not again. A caller who keeps its future does not keep the payload with it. */
+    /** Drops the payload once it will not be sent again, so that a retained future does not retain it. */
     final void releasePayload() {
         payload = RELEASED;
     }
 
-    /** So many bytes were taken of its room. Before anybody else knows of it. */
+    /** Records the bytes reserved in the limiter. Call it before the append is shared with another thread. */
     public final void holds(int bytes) {
         state = bytes << PHASE_BITS | QUEUED;
     }
 
-    /** Whether it may be given a number: not if it was withdrawn. */
+    /** Marks the append as sent. Returns false if it was withdrawn and must not get a sequence number. */
     final boolean send() {
         if (isDone()) {
             withdraw();
@@ -66,17 +66,17 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
         return leaveQueue(SENT) == QUEUED;
     }
 
-    /** Takes it back, if it was not sent yet. Called by any thread. */
+    /** Withdraws the append unless it was sent, and returns whether it is withdrawn. Called by any thread. */
     public final boolean withdraw() {
         boolean isWithdrawn = leaveQueue(WITHDRAWN) != SENT;
         if (isWithdrawn) {
             releasePayload();
-            giveBack(); // its caller may have ended it by a way that is not seen here
+            giveBack(); // the caller may have completed the future in a way that is not overridden here
         }
         return isWithdrawn;
     }
 
-    /** Enters a phase if it is queued; gives the one that it was in. */
+    /** Moves a queued append to the phase, and returns the previous phase. */
     private int leaveQueue(int phase) {
         while (true) {
             int now = state;
@@ -94,13 +94,13 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
         }
     }
 
-    /** Nothing will be heard of it, and no session has it any more. */
+    /** Fails an append that no session holds any more. */
     public final void fail(Throwable cause) {
         releasePayload();
         completeExceptionally(cause);
     }
 
-    /** Its member takes no more, for this reason. */
+    /** Fails an append that was never sent, because its member accepts no more. */
     public final void failUnsent(RaftException reason) {
         fail(new NotDoneException("The append was not sent: it will not be committed. " + reason.getMessage(), reason));
     }

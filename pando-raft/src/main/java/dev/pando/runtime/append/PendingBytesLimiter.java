@@ -4,14 +4,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many bytes of appends may be pending at once (D10). One that is alone goes in however large it is. To give back takes no lock, unless
- * somebody waits for room: it is done with each append. Thread-safe.
+ * Applies back-pressure by limiting the bytes of pending appends. An append of any size is admitted when nothing else
+ * is pending. Releasing happens for every append, so it takes no lock unless a caller is waiting. Thread-safe.
  */
 public final class PendingBytesLimiter {
     private final long maxBytes;
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Who waits. Written holding this. */
+    /** The number of waiting callers. Written while holding this object's lock. */
     private volatile int waiting;
 
     private volatile boolean closed;
@@ -20,11 +20,11 @@ public final class PendingBytesLimiter {
         this.maxBytes = maxBytes;
     }
 
-    /** Takes so many bytes if there is room for them, or nobody needs any more. */
+    /** Reserves the bytes if they fit, or if the limiter is closed. */
     public boolean take(int wanted) {
         while (true) {
             long now = bytes.get();
-            if (!hasRoom(now, wanted)) {
+            if (!fits(now, wanted)) {
                 return false;
             }
             if (bytes.compareAndSet(now, now + wanted)) {
@@ -33,7 +33,7 @@ public final class PendingBytesLimiter {
         }
     }
 
-    private boolean hasRoom(long now, int wanted) {
+    private boolean fits(long now, int wanted) {
         return closed || now == 0 || now + wanted <= maxBytes;
     }
 
@@ -55,14 +55,14 @@ public final class PendingBytesLimiter {
     }
 
     /**
-     * Waits until there seems to be room for so many bytes.
+     * Waits until the bytes seem to fit.
      *
-     * @return false if there was none in time
+     * @return false on timeout
      */
     public synchronized boolean await(int wanted, long deadlineNanos) throws InterruptedException {
         waiting++;
         try {
-            while (!hasRoom(bytes.get(), wanted)) {
+            while (!fits(bytes.get(), wanted)) {
                 long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
                 if (leftMs <= 0) {
                     return false;
@@ -75,7 +75,7 @@ public final class PendingBytesLimiter {
         }
     }
 
-    /** There is room for all from now on: whoever comes is told that the log is closed. */
+    /** Admits all callers from now on, so that they go on to learn that the log is closed. */
     public synchronized void close() {
         closed = true;
         notifyAll();

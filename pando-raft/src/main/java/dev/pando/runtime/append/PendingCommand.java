@@ -4,11 +4,11 @@ import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.runtime.session.CommandOutcome;
 
-/** A command of one of this member's callers, on its way into the log, and then to its machine. */
+/** A local caller's command on its way into the log, and then to its state machine. */
 public final class PendingCommand<R> extends PendingAppend<R> {
     private final Target<?, R> target;
 
-    /** What all commands for one machine of a member have in common. */
+    /** What all commands for one state machine of a member share. */
     public static final class Target<C, R> {
         private final MachineType<C, R> type;
         private final int id;
@@ -20,7 +20,7 @@ public final class PendingCommand<R> extends PendingAppend<R> {
             this.room = room;
         }
 
-        /** The number that they carry in the log. */
+        /** The state machine's id in log entries. */
         public int id() {
             return id;
         }
@@ -45,8 +45,8 @@ public final class PendingCommand<R> extends PendingAppend<R> {
         return target.room;
     }
 
-    /** The machine has carried it out. */
-    @SuppressWarnings("unchecked") // the machine of this type did
+    /** Completes the future with the state machine's outcome. */
+    @SuppressWarnings("unchecked") // the outcome comes from the state machine of this type
     void carriedOut(CommandOutcome<?> outcome) {
         CommandOutcome<R> ours = (CommandOutcome<R>) outcome;
         try {
@@ -56,12 +56,12 @@ public final class PendingCommand<R> extends PendingAppend<R> {
         }
     }
 
-    /** It was carried out before, and this is left of it. */
+    /** Completes the future with a cached outcome. */
     void carriedOut(byte[] encoded) {
         try {
             carriedOut(CommandOutcome.decode(encoded, target.type.results()));
         } catch (RuntimeException | Error e) {
-            completeExceptionally(e); // the user's codec
+            completeExceptionally(e); // the application's codec failed
         }
     }
 }

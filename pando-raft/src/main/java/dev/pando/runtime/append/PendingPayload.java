@@ -2,7 +2,7 @@ package dev.pando.runtime.append;
 
 import dev.pando.Appended;
 
-/** A payload of one of this member's callers, who wants to know where it stands. */
+/** A local caller's raw append, which completes with its position in the log. */
 public final class PendingPayload extends PendingAppend<Appended> {
     private final PendingBytesLimiter room;
 

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.slf4j.event.Level;
 
 /**
- * Who this member is, kept on disk: saved on the writer's loop whenever it changes. Its methods are called by the node's
- * loop, {@link #cluster} by any thread.
+ * Keeps the member's identity on disk, saving it on the writer's loop whenever it changes. Called on the node's loop,
+ * except for {@link #cluster}, which any thread may call.
  */
 public final class IdentityStore {
     private final EventLoop node;
@@ -42,34 +42,43 @@ public final class IdentityStore {
         return identity.cluster();
     }
 
-    /** A joiner was told the cluster's id; {@code then} runs on the node's loop when that is durable, or the other if there is no room. */
-    public void becomePartOf(ClusterId cluster, Runnable then, Consumer<IOException> withoutRoom) {
+    /**
+     * Records the cluster id that a joining member received. Runs {@code then} on the node's loop once the id is
+     * durable, or {@code onDiskFull} if the disk is full.
+     */
+    public void becomePartOf(ClusterId cluster, Runnable then, Consumer<IOException> onDiskFull) {
         if (identity.cluster().equals(cluster)) {
             then.run();
         } else if (identity.cluster().equals(ClusterId.UNKNOWN)) {
             Identity before = identity;
             save(identity.withCluster(cluster), then, full -> {
                 identity = before;
-                withoutRoom.accept(full);
+                onDiskFull.accept(full);
             });
         }
     }
 
-    /** The log has a durable entry; and whether the member belongs to the configuration there. */
+    /** Records that the log has a durable entry, provided that the member belongs to the configuration. */
     public void established(boolean belongs) {
         if (belongs && !identity.hasHistory()) {
             Identity before = identity;
-            // Without room for it the next entry brings this up again.
+            // If the disk is full, the next durable entry triggers another attempt.
             save(identity.withState(Identity.State.ESTABLISHED), () -> {}, full -> identity = before);
         }
     }
 
-    /** The member was removed, or left: it never comes back with this data. Without room for that the others tell it again. */
+    /**
+     * Records that the member left or was removed, so that it never resumes with this data. If the disk is full, the
+     * other members report the removal again.
+     */
     public void removed() {
         save(identity.withState(Identity.State.REMOVED), () -> {}, full -> {});
     }
 
-    /** The member lacks what it had promised to have: it never comes back with this data. Another leader may not notice. */
+    /**
+     * Records that the member has lost entries that it acknowledged, so that it never resumes with this data. A later
+     * leader might not notice the loss.
+     */
     public void lacking() {
         save(
                 identity.withState(Identity.State.LACKING),
@@ -77,19 +86,19 @@ public final class IdentityStore {
                 full -> log.say(
                         Level.ERROR,
                         null,
-                        "Never resume the member in {}: it lacks entries that it had acknowledged, and there was no room to note that. {}",
+                        "Never resume the member in {}: it has lost entries that it acknowledged, and the disk was too full to record that. {}",
                         directory.path(),
                         full.getMessage()));
     }
 
-    private void save(Identity changed, Runnable then, Consumer<IOException> withoutRoom) {
+    private void save(Identity changed, Runnable then, Consumer<IOException> onDiskFull) {
         identity = changed;
         writer.execute(() -> {
             try {
                 directory.save(changed);
                 node.execute(then);
             } catch (StorageFullException e) {
-                node.execute(() -> withoutRoom.accept(e));
+                node.execute(() -> onDiskFull.accept(e));
             } catch (IOException e) {
                 node.execute(() -> onFailure.accept(e));
             }

@@ -21,19 +21,19 @@ public final class MachineRegistry {
         this.machines = List.copyOf(machines);
     }
 
-    /** Why what is for this machine (0 for none) can't go into the log; null if it can. */
+    /** Returns why an entry for this state machine (0 for a raw append) cannot be accepted, or null if it can. */
     public @Nullable String misdirected(int machine) {
         if (machine == 0) {
             return machines.isEmpty()
                     ? null
-                    : "The log of this cluster belongs to its machines: submit commands to these, and append nothing.";
+                    : "This cluster's log belongs to its state machines. Submit a command instead of appending.";
         }
         boolean isKnown = machines.stream().anyMatch(spec -> spec.type().id() == machine)
                 || (!machines.isEmpty() && machine == SKIP_COMMANDS.id());
         return isKnown
                 ? null
-                : "The leader has no machine of the number " + machine + ", but these: " + machineNames()
-                        + ". All members register the same machines.";
+                : "The leader has no state machine with id " + machine + "; it has: " + machineNames()
+                        + ". Register the same state machines on every member.";
     }
 
     public String machineNames() {
@@ -44,7 +44,7 @@ public final class MachineRegistry {
         return machines.stream().anyMatch(spec -> spec.type().equals(type));
     }
 
-    /** For messages. */
+    /** Lists the names for a message. */
     public static String names(Stream<? extends MachineType<?, ?>> types) {
         String names = types.map(MachineType::name).collect(Collectors.joining(", "));
         return names.isEmpty() ? "none" : names;

@@ -16,29 +16,29 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node is made of.
+ * The settings and resources from which a node is built.
  *
- * @param loop the node's own
- * @param writerLoop where the log is written
- * @param readerLoop where the log is read
- * @param snapshotLoop where snapshots are written, and read as a whole
- * @param machinesLoop where machines run
- * @param log what it says to those who run it
- * @param group which group of its cluster and data directory, 0 for the first
- * @param incarnation of this process
- * @param advertised where other members reach this one
- * @param priority how much it is preferred as a leader, 0 to 100
- * @param removeSilentMs after how long a leader removes a member that it does not hear of; 0 for never
- * @param highestLevel the highest protocol level that it knows, or is held back to
- * @param hints addresses where some of them may be by now, besides those that the cluster knows
- * @param machines that the log belongs to; empty if it belongs to its users
- * @param compactionPolicy when the machines' log is compacted
- * @param snapshotBytesPerSecond how fast snapshots are given to others; 0 for as fast as can be
- * @param scrubBytesPerSecond how fast what is stored is read to find damage; 0 for never
+ * @param loop the node's own loop
+ * @param writerLoop writes the log
+ * @param readerLoop reads the log
+ * @param snapshotLoop writes snapshots and reads whole ones
+ * @param machinesLoop runs the state machines
+ * @param log the member's logger
+ * @param group the Raft group within the cluster and the data directory
+ * @param incarnation identifies this run of the member's process
+ * @param advertised the address at which other members reach this one
+ * @param priority how strongly the member is preferred as leader, from 0 to 100
+ * @param removeSilentMs how long a leader waits before it removes an unresponsive member; 0 for never
+ * @param highestLevel the highest protocol level that the member supports or is held at
+ * @param hints addresses to try for other members, besides those in the configuration
+ * @param machines the state machines; empty for a raw log
+ * @param compactionPolicy when the state machines' log is compacted
+ * @param snapshotBytesPerSecond the rate limit for serving snapshots; 0 for none
+ * @param scrubBytesPerSecond how fast stored data is scanned for corruption; 0 to disable scrubbing
  * @param callbackLoop runs the application's listeners and callbacks
  * @param voting completes when the member is known to be a voter
- * @param ending what happens when the node has stopped
- * @param backoffs how long to wait before connecting again
+ * @param ending called when the node has stopped
+ * @param backoffs creates the back-off for reconnecting
  */
 public record NodeResources(
         Environment environment,
@@ -73,13 +73,13 @@ public record NodeResources(
     /** The id of the only Raft group that a member runs. */
     public static final long GROUP = 0;
 
-    /** What happens when a node has stopped. Called on its loop. */
+    /** Cleans up after a node has stopped. Called on the node's loop. */
     public interface Ending {
         /**
-         * Release everything.
+         * Releases all resources.
          *
-         * @param reason what operations fail with from now on
-         * @param cause null if its owner wished it
+         * @param reason the exception that operations fail with from now on
+         * @param cause null if the application asked for the stop
          */
         void stopped(RaftException reason, @Nullable Throwable cause);
     }

@@ -8,7 +8,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.transport.Packet;
 import java.util.Optional;
 
-/** Why a node does not carry requests out, and who might. Owned by its loop. */
+/** Builds rejections of requests, with the leader's address where it is known. Runs on the node's loop. */
 public final class Rejections {
     private final NodeContext node;
 
@@ -18,7 +18,7 @@ public final class Rejections {
 
     public Packet.Refusal notLeader() {
         return new Packet.Refusal(
-                Packet.Refusal.Code.NOT_LEADER, leaderAddress().orElse(null), "This member does not lead; ask again.");
+                Packet.Refusal.Code.NOT_LEADER, leaderAddress().orElse(null), "This member is not the leader; retry.");
     }
 
     public Packet.Refusal noLeader() {
@@ -26,11 +26,11 @@ public final class Rejections {
                 Packet.Refusal.Code.NO_LEADER,
                 leaderAddress().orElse(null),
                 node.core().leader() == null
-                        ? "Nobody leads at the moment; ask again."
-                        : "The leader can't be reached from here at the moment; ask again.");
+                        ? "The cluster has no leader at the moment; retry."
+                        : "This member cannot reach the leader at the moment; retry.");
     }
 
-    /** Of what was asked of machines. */
+    /** Converts the failure of a command or query into a rejection. */
     public static Packet.Refusal refusal(Throwable failure) {
         Packet.Refusal.Code code = failure instanceof MachineHaltedException
                 ? Packet.Refusal.Code.HALTED
@@ -43,7 +43,7 @@ public final class Rejections {
         Packet.Refusal.Code code =
                 switch (refused.reason()) {
                     case NOT_LEADER -> Packet.Refusal.Code.NOT_LEADER;
-                    // What would cost the quorum is not to be asked for again and again: somebody has to decide.
+                    // Retrying cannot fix a change that would lose the quorum: an operator has to decide.
                     case IMPOSSIBLE, WOULD_LOSE_QUORUM -> Packet.Refusal.Code.INVALID;
                     case STALE_CONFIGURATION -> Packet.Refusal.Code.STALE;
                     default -> Packet.Refusal.Code.BUSY;

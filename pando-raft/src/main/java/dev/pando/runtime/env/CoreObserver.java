@@ -11,37 +11,37 @@ import dev.pando.storage.LogStore;
 import java.util.List;
 
 /**
- * Sees what a member's rules do, as they do it, so that invariants can be checked at every step. It must change nothing.
- * Nobody watches in production.
+ * Observes every step of a member's Raft core, so that the simulator can check invariants. It must change nothing.
+ * Production uses {@link #NONE}.
  *
  * <p>Called on the node's loop, except for {@link #begins} and {@link #wrote}.
  */
 public interface CoreObserver {
-    /** Sees nothing. */
+    /** Observes nothing. */
     CoreObserver NONE = new CoreObserver() {};
 
-    /** The rules begin with what the store has found. Called by whoever starts the member. */
+    /** The core was created from the state that the store recovered. Called by the thread that starts the member. */
     default void begins(RaftCore core, LogStore store) {}
 
-    /** An event is about to be stepped. */
+    /** The core is about to process an event. */
     default void steps(RaftCore core, Event event) {}
 
-    /** The rules have given this out; nothing of it has been carried out yet. */
+    /** The core produced a {@link Ready}, which the node has not processed yet. */
     default void ready(RaftCore core, Ready ready) {}
 
-    /** The store says that these are durable. Called on the writer's loop. */
+    /** The store reported this batch as durable. Called on the writer's loop. */
     default void wrote(List<Ready.Persist> batch) {}
 
-    /** A message is about to be handed to the network. */
+    /** A message is about to be sent. */
     default void sends(RaftCore core, Message message) {}
 
-    /** All of a snapshot has come from another member; the rules are about to hear of it. */
+    /** A snapshot was received completely from another member; the core is about to be notified. */
     default void fetched(RaftCore core, MemberId from) {}
 
-    /** A snapshot is about to take the place of what would have been applied up to its index. */
+    /** A snapshot is about to replace the applied state up to its index. */
     default void installs(RaftCore core, SnapshotPoint point) {}
 
-    /** What a read has to see is about to be told without asking anybody: this leader holds a lease (§6.4.1). */
+    /** A read index is about to be returned on the leader's lease alone, without a quorum round (§6.4.1). */
     default void servesByLease(RaftCore core) {}
 
     /** These entries are about to be applied. */

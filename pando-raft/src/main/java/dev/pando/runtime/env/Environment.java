@@ -7,14 +7,14 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.transport.Transport;
 
-/** Everything that a member touches. Real in production, simulated in tests: then one seed decides all of it. */
+/** Everything outside a member: threads, disk, network and randomness. The simulator derives all of it from a seed. */
 public interface Environment extends AutoCloseable {
 
     /**
-     * A new loop.
+     * Creates an event loop.
      *
-     * @param name for threads and messages
-     * @param onFailure hears of an exception that a task let out; the loop goes on
+     * @param name used in thread names and messages
+     * @param onFailure receives any exception that a task throws; the loop continues
      */
     EventLoop loop(String name, java.util.function.Consumer<Throwable> onFailure);
 
@@ -22,12 +22,12 @@ public interface Environment extends AutoCloseable {
 
     Transport transport();
 
-    /** The bounds that the rules go by; how long a tick is and how many make an election timeout is not taken from here. */
+    /** The Raft core's limits. The tick length and the election timeout come from the member's options instead. */
     default CoreOptions bounds() {
         return CoreOptions.DEFAULT;
     }
 
-    /** The highest protocol level that the member knows. */
+    /** The highest protocol level that the member supports. */
     default int highestLevel() {
         return ProtocolLevel.HIGHEST;
     }
@@ -37,20 +37,20 @@ public interface Environment extends AutoCloseable {
         return LogOptions.UNFILLED_FROM;
     }
 
-    /** Who sees what the rules of the member do. */
+    /** The observer of the member's Raft core. */
     default CoreObserver witness() {
         return CoreObserver.NONE;
     }
 
-    /** So much memory the process may use for all its objects. */
+    /** The process's maximum heap size. */
     default long heapBytes() {
         return Runtime.getRuntime().maxMemory();
     }
 
-    /** 64 random bits: good enough for identities. Never 0. */
+    /** Returns 64 random bits that are good enough for ids. Never 0. */
     long random();
 
-    /** Releases what this environment made, except for its loops, which their owners close. */
+    /** Releases this environment's resources, except its loops, which their owners close. */
     @Override
     void close();
 }

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What an ephemeral member has for a disk: it lives as long as the member. Zeros take no memory. */
+/** The disk of an ephemeral member: its contents live as long as the member. Runs of zeros take no memory. */
 public final class InMemoryDisk implements Disk {
     // All guarded by this.
     private final TreeMap<Path, HeapFile> files = new TreeMap<>();
@@ -22,7 +22,7 @@ public final class InMemoryDisk implements Disk {
 
     @Override
     public void createDirectories(Path directory) {
-        // A folder is whatever comes before a file's name.
+        // Directories exist only as prefixes of file paths.
     }
 
     @Override
@@ -75,7 +75,7 @@ public final class InMemoryDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) {
-        // There is nothing more durable than this.
+        // Memory cannot be made durable.
     }
 
     @Override
@@ -90,11 +90,11 @@ public final class InMemoryDisk implements Disk {
         };
     }
 
-    /** A file in pieces; a piece that is all zeros is not there. */
+    /** A file stored in chunks. A chunk that holds only zeros is null. */
     private static final class HeapFile implements File {
-        private static final int PIECE_BYTES = 64 << 10;
+        private static final int CHUNK_BYTES = 64 << 10;
 
-        private final List<byte @Nullable []> pieces = new ArrayList<>();
+        private final List<byte @Nullable []> chunks = new ArrayList<>();
         private long size;
 
         @Override
@@ -102,10 +102,10 @@ public final class InMemoryDisk implements Disk {
             int count = (int) Math.max(0, Math.min(target.remaining(), size - position));
             for (int done = 0; done < count; ) {
                 long at = position + done;
-                int offset = (int) (at % PIECE_BYTES);
-                int length = Math.min(count - done, PIECE_BYTES - offset);
-                byte[] piece = pieces.get((int) (at / PIECE_BYTES));
-                target.put(piece == null ? new byte[PIECE_BYTES] : piece, offset, length);
+                int offset = (int) (at % CHUNK_BYTES);
+                int length = Math.min(count - done, CHUNK_BYTES - offset);
+                byte[] chunk = chunks.get((int) (at / CHUNK_BYTES));
+                target.put(chunk == null ? new byte[CHUNK_BYTES] : chunk, offset, length);
                 done += length;
             }
             return count;
@@ -114,28 +114,28 @@ public final class InMemoryDisk implements Disk {
         @Override
         public synchronized void write(ByteBuffer source, long position) {
             size = Math.max(size, position + source.remaining());
-            while ((long) pieces.size() * PIECE_BYTES < size) {
-                pieces.add(null);
+            while ((long) chunks.size() * CHUNK_BYTES < size) {
+                chunks.add(null);
             }
             while (source.hasRemaining()) {
-                int offset = (int) (position % PIECE_BYTES);
-                int length = Math.min(source.remaining(), PIECE_BYTES - offset);
-                put(source, (int) (position / PIECE_BYTES), offset, length);
+                int offset = (int) (position % CHUNK_BYTES);
+                int length = Math.min(source.remaining(), CHUNK_BYTES - offset);
+                put(source, (int) (position / CHUNK_BYTES), offset, length);
                 position += length;
             }
         }
 
         private void put(ByteBuffer source, int number, int offset, int length) {
-            byte[] piece = pieces.get(number);
-            if (piece == null) {
+            byte[] chunk = chunks.get(number);
+            if (chunk == null) {
                 if (isZero(source, length)) {
                     source.position(source.position() + length);
                     return;
                 }
-                piece = new byte[PIECE_BYTES];
-                pieces.set(number, piece);
+                chunk = new byte[CHUNK_BYTES];
+                chunks.set(number, chunk);
             }
-            source.get(piece, offset, length);
+            source.get(chunk, offset, length);
         }
 
         private static boolean isZero(ByteBuffer source, int length) {
@@ -149,7 +149,7 @@ public final class InMemoryDisk implements Disk {
 
         @Override
         public void sync() {
-            // There is nothing more durable than this.
+            // Memory cannot be made durable.
         }
 
         @Override
@@ -160,21 +160,21 @@ public final class InMemoryDisk implements Disk {
         @Override
         public synchronized void truncate(long newSize) {
             size = Math.min(size, newSize);
-            while ((long) (pieces.size() - 1) * PIECE_BYTES >= size && !pieces.isEmpty()) {
-                pieces.remove(pieces.size() - 1);
+            while ((long) (chunks.size() - 1) * CHUNK_BYTES >= size && !chunks.isEmpty()) {
+                chunks.remove(chunks.size() - 1);
             }
-            int used = (int) (size % PIECE_BYTES);
+            int used = (int) (size % CHUNK_BYTES);
             if (used != 0) {
-                byte[] last = pieces.get(pieces.size() - 1);
+                byte[] last = chunks.get(chunks.size() - 1);
                 if (last != null) {
-                    java.util.Arrays.fill(last, used, PIECE_BYTES, (byte) 0);
+                    java.util.Arrays.fill(last, used, CHUNK_BYTES, (byte) 0);
                 }
             }
         }
 
         @Override
         public void close() {
-            // Nothing is held open.
+            // The file holds no resources.
         }
     }
 }

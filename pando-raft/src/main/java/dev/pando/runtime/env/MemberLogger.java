@@ -9,16 +9,17 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * What a member has to say to those who run it. Each line ends with who says it, {@code member=… group=… term=…}, whatever the
- * format of the log is, so that the lines of several members can be told apart and put side by side. All come from one logger,
- * {@code dev.pando.Member}. Any thread.
+ * Writes a member's log lines to the logger {@code dev.pando.Member}. Each line ends with {@code member=… group=…
+ * term=…}, whatever the logging format, so that the lines of several members can be told apart and compared.
+ * Thread-safe.
  *
- * <p>An error has stopped something; a warning asks somebody to look at it; the rest is what has happened to the cluster.
+ * <p>An error means that something has stopped, a warning needs an operator's attention, and the other lines record
+ * cluster events.
  */
 public final class MemberLogger implements Notices {
     private static final Logger LOG = LoggerFactory.getLogger("dev.pando.Member");
 
-    /** Until its data has been read. */
+    /** The placeholder until the member's data has been read. */
     private static final String NOT_KNOWN = "?";
 
     private final long group;

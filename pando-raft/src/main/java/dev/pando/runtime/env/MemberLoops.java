@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
-/** The loops of one member. */
+/** The event loops of one member. */
 public final class MemberLoops {
     public final EventLoop node;
     public final EventLoop writer;
@@ -21,7 +21,7 @@ public final class MemberLoops {
 
     private record Owner(Consumer<Throwable> fail, BiConsumer<IOException, Runnable> unreadable, MemberLogger log) {}
 
-    /** @param withMachines whether machines are to run, which have a loop of their own then */
+    /** @param withMachines whether the member runs state machines, which then get their own loop */
     public MemberLoops(Environment environment, String name, boolean withMachines) {
         this.node = environment.loop(name + "-node", this::broke);
         this.writer = environment.loop(name + "-writer", this::broke);
@@ -42,7 +42,7 @@ public final class MemberLoops {
         owner = new Owner(fail, unreadable, log);
     }
 
-    /** A broken invariant stops the member, with what it knew. */
+    /** Stops the member because an internal task failed, such as on a broken invariant. */
     private void broke(Throwable failure) {
         Owner broken = owner;
         if (broken != null) {
@@ -50,11 +50,11 @@ public final class MemberLoops {
         }
     }
 
-    /** That harms nobody but the program. */
+    /** Logs an exception from an application callback. The member is not affected. */
     public void userCodeBroke(Throwable failure) {
         Owner caller = owner;
         if (caller != null) {
-            caller.log().say(Level.WARN, failure, "What the program does when it is called back has failed.");
+            caller.log().say(Level.WARN, failure, "An application callback threw an exception.");
         }
     }
 
@@ -62,7 +62,7 @@ public final class MemberLoops {
         broke(storageFailed(failure));
     }
 
-    /** Something that is stored could not be read: see {@code RepairCoordinator#found}. */
+    /** Reports a failed read of stored data: see {@code CorruptionListener#found}. */
     public void unreadable(IOException failure, Runnable again) {
         Owner reader = owner;
         if (reader != null) {
@@ -70,11 +70,11 @@ public final class MemberLoops {
         }
     }
 
-    /** What a member stops with when its disk has failed. */
+    /** Creates the exception that a member stops with when its disk has failed. */
     public static StorageFailedException storageFailed(IOException failure) {
         return new StorageFailedException(
                 "The member's storage failed, and the member has stopped: " + failure.getMessage()
-                        + " See to the disk, then resume it.",
+                        + " Fix the disk, then resume the member.",
                 failure);
     }
 

@@ -8,7 +8,7 @@ import java.security.SecureRandom;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
-/** The machine that this process runs on. */
+/** The production environment: real threads, a secure random source, and the given disk and transport. */
 public final class SystemEnvironment implements Environment {
     private final SecureRandom random = new SecureRandom();
     private final ThreadFactory threads;

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Takes committed entries in order, each once: from the rules where they are in memory, from disk otherwise (after a
- * start, or where this member fell behind). Owned by the node's loop; reads run on the reader's.
+ * Applies committed entries in order, each once. It takes them from the Raft core if they are in memory, and otherwise
+ * from disk (after a start, or when the member has fallen behind). Runs on the node's loop; reads run on the reader's
+ * loop.
  */
 public final class Applier {
     private static final int READ_BYTES = 1 << 20;
@@ -26,18 +27,18 @@ public final class Applier {
     /** The last index that was applied. Only grows. */
     private long applied;
 
-    /** The last index that may be. Only grows. */
+    /** The commit index. Only grows. */
     private long committed;
 
     private boolean reading;
 
-    /** Whether a snapshot is about to take the place of what comes next. */
+    /** Whether applying is suspended for a snapshot install. */
     private boolean held;
 
     /**
-     * @param durable up to where the log of the rules is on disk: above it, the disk may still have entries that are
+     * @param durable the index up to which the core's log is on disk; above it, the disk may hold entries that are
      *     about to be replaced
-     * @param onFailure runs what it is given, on the node's loop, when it is worth to read once more
+     * @param onFailure receives a failed read, and runs its retry on the node's loop when a retry may succeed
      */
     public Applier(
             EventLoop node,
@@ -58,7 +59,7 @@ public final class Applier {
         return applied;
     }
 
-    /** The log is committed up to an index; {@code entries} are the last of it, if any. */
+    /** Advances the commit index. {@code entries} are the last committed entries, and may be empty. */
     public void advance(long commitIndex, List<LogEntry> entries) {
         committed = Math.max(committed, commitIndex);
         if (!reading && !held && !entries.isEmpty() && entries.get(0).index() <= applied + 1) {
@@ -67,9 +68,9 @@ public final class Applier {
         readOn();
     }
 
-    /** More may be readable than before. */
+    /** Reads from disk if more committed entries have become durable. */
     public void readOn() {
-        // What is committed need not be durable here yet.
+        // Committed entries may not be durable on this member yet.
         long to = Math.min(committed, durable.getAsLong());
         if (reading || held || applied >= to) {
             return;
@@ -88,18 +89,18 @@ public final class Applier {
 
     private void read(List<LogEntry> entries) {
         reading = false;
-        if (!held && !entries.isEmpty()) { // dropped while it was being held
+        if (!held && !entries.isEmpty()) { // entries read during a snapshot install are dropped
             take(entries);
         }
         readOn();
     }
 
-    /** A snapshot takes the place of what comes next: nothing is applied before {@link #goOnAfter}. */
+    /** Suspends applying for a snapshot install, until {@link #goOnAfter}. */
     public void hold() {
         held = true;
     }
 
-    /** What a snapshot covers up to here counts as applied. */
+    /** Resumes applying after the index that a snapshot covers. */
     public void goOnAfter(long index) {
         held = false;
         applied = Math.max(applied, index);
@@ -114,7 +115,7 @@ public final class Applier {
         }
         List<LogEntry> fresh = entries.subList(skip, entries.size());
         applied = fresh.get(fresh.size() - 1).index();
-        readOn(); // the disk need not wait until these are applied
+        readOn(); // overlap the next read with applying these entries
         apply.accept(fresh);
     }
 }

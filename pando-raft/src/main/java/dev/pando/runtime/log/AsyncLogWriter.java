@@ -20,19 +20,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes durable what the rules ask for: on a loop of its own, so that a slow disk delays no heartbeat. While one write
- * is under way the next ones gather, and go together with one sync.
+ * Persists the Raft core's writes on a separate loop, so that a slow disk delays no heartbeat. Writes that arrive while
+ * one is in flight are batched and share one fsync.
  *
- * <p>Where the disk has no room, what it has no room for waits, and all that comes after it, but for terms and votes: these need
- * none, and the others need them.
+ * <p>On a full disk, the failed write and all later ones wait. Terms and votes still go ahead: they need no new space,
+ * and other members depend on them.
  *
- * <p>Owned by the node's loop; only {@link #write} runs on the writer's.
+ * <p>Runs on the node's loop; only {@link #write} runs on the writer's loop.
  */
 public final class AsyncLogWriter {
-    /** Of records in one write, so that an acknowledgement needn't wait for all of a long backlog. */
+    /** Bounds one write, so that an acknowledgement does not wait for a whole backlog. */
     private static final long MAX_WRITE_BYTES = 8 << 20;
 
-    /** The store is told then that nothing is written. */
+    /** After this long without a write, the store is notified that the log is idle. */
     private static final long IDLE_NANOS = 1_000_000_000L;
 
     private final EventLoop node;
@@ -47,31 +47,31 @@ public final class AsyncLogWriter {
 
     private final ArrayDeque<Work> waiting = new ArrayDeque<>();
 
-    /** What waits for room, before all that is {@link #waiting}: its terms and votes are durable. */
+    /** Work that waits for disk space, ahead of {@link #waiting}. Its terms and votes are already durable. */
     private final ArrayDeque<Work> held = new ArrayDeque<>();
 
-    private final DiskFullBackoff room = DiskFullBackoff.askedOften();
+    private final DiskFullBackoff space = DiskFullBackoff.askedOften();
     private long backlogBytes;
     private boolean writing;
 
-    /** When the write was asked for that is under way, or waits for room. */
+    /** When the write that is in flight, or waiting for disk space, was started. */
     private long sinceNanos;
 
     private boolean failed;
 
-    /** Whether nothing was written since the store was told that nothing is. */
+    /** Whether nothing was written since the store was last notified that the log is idle. */
     private boolean isSettled = true;
 
-    /** The last that was durable together with all that was asked for before it. */
+    /** The last term and vote that became durable together with all earlier writes. */
     private HardState hardState;
 
     /**
-     * One {@link Ready}'s share.
+     * The work of one {@link Ready}.
      *
-     * @param persist null where there are only messages, which wait for what was asked for before them
-     * @param hardState null if it has not changed. Missing in {@code persist} where it is durable already
-     * @param messages to send once it is durable
-     * @param bytes of records
+     * @param persist null if there are only messages, which wait for the earlier writes
+     * @param hardState null if unchanged; absent from {@code persist} once it is durable
+     * @param messages sent once the write is durable
+     * @param bytes the size of the entries
      */
     private record Work(
             Ready.@Nullable Persist persist, @Nullable HardState hardState, List<Message> messages, long bytes) {
@@ -81,7 +81,7 @@ public final class AsyncLogWriter {
             return new Work(persist, persist == null ? null : persist.hardState(), messages, bytes);
         }
 
-        /** What is left when term and vote are durable, and what waited for these is said. */
+        /** Returns the remaining work after the term and vote are durable and their messages are sent. */
         Work withoutVote() {
             return new Work(persist == null ? null : ofLog(persist), hardState, List.of(), bytes);
         }
@@ -90,7 +90,7 @@ public final class AsyncLogWriter {
             return persist != null && persist.restart() != null;
         }
 
-        /** This, with the terms, votes and messages of what was asked for before, and nothing else of it. */
+        /** Returns this work plus the terms, votes and messages, but not the entries, of earlier work. */
         Work after(List<Work> earlier) {
             List<Work> all = new ArrayList<>(earlier);
             all.add(this);
@@ -124,9 +124,9 @@ public final class AsyncLogWriter {
     }
 
     /**
-     * @param maxBacklogBytes of records that wait; with more the disk is far behind
-     * @param times hear when writes begin and end, on the writer's loop
-     * @param witness sees what is durable, on the writer's loop
+     * @param maxBacklogBytes the backlog above which the disk counts as far behind
+     * @param times notified when writes begin and end, on the writer's loop
+     * @param witness notified of durable writes, on the writer's loop
      */
     public AsyncLogWriter(
             EventLoop node,
@@ -150,7 +150,7 @@ public final class AsyncLogWriter {
         this.hardState = store.recoveredHardState();
     }
 
-    /** Makes this durable after everything submitted before, then sends the messages. */
+    /** Persists the write after everything submitted before it, then sends the messages. */
     public void submit(Ready.@Nullable Persist persist, List<Message> messages) {
         if (failed || (persist == null && messages.isEmpty())) {
             return;
@@ -158,34 +158,34 @@ public final class AsyncLogWriter {
         Work work = Work.of(persist, messages);
         backlogBytes += work.bytes();
         waiting.add(work);
-        if (room.isLacking()) {
+        if (space.isLacking()) {
             dropReplaced();
         }
         writeNext();
     }
 
-    /** Whether nothing more had better be taken: the disk is far behind those of the others. */
+    /** Whether the backlog is so large that the node should accept no more entries. */
     public boolean isFarBehind() {
         return backlogBytes > maxBacklogBytes;
     }
 
-    /** For how long the disk has been waited for, or room on it; 0 where it is not. */
+    /** How long the current write has waited for the disk or for disk space; 0 if none is waiting. */
     public long underWayNanos() {
-        return writing || room.isLacking() ? node.nanoTime() - sinceNanos : 0;
+        return writing || space.isLacking() ? node.nanoTime() - sinceNanos : 0;
     }
 
-    /** Since when that is; where it is not, when it last was. */
+    /** When the current write started, or the last one if none is in flight. */
     public long sinceNanos() {
         return sinceNanos;
     }
 
-    /** What there is no room for; null if there is. */
+    /** The failure of the write that needs disk space; null if the disk is not full. */
     public @Nullable StorageFullException lackOfRoom() {
-        return room.lack();
+        return space.lack();
     }
 
     public void tick() {
-        if (room.isLacking()) {
+        if (space.isLacking()) {
             writeNext();
         } else if (!isSettled && !writing && !failed && node.nanoTime() - sinceNanos > IDLE_NANOS) {
             isSettled = true;
@@ -201,9 +201,9 @@ public final class AsyncLogWriter {
         }
     }
 
-    /** Something was deleted: there may be room again. */
+    /** Retries a blocked write now, because files were deleted. */
     public void roomMade() {
-        room.made();
+        space.made();
         tick();
     }
 
@@ -214,18 +214,18 @@ public final class AsyncLogWriter {
         }
     }
 
-    /** Null if there is nothing to write now. */
+    /** Prepares the next write. Returns null if there is nothing to write now. */
     private @Nullable Runnable nextWrite() {
         if (writing || failed || (waiting.isEmpty() && held.isEmpty())) {
             return null;
         }
-        if (room.isLacking() && !room.mayBeThere(node.nanoTime())) {
+        if (space.isLacking() && !space.mayBeThere(node.nanoTime())) {
             return nextVote();
         }
         List<Work> batch = new ArrayList<>();
         List<Ready.Persist> persists = new ArrayList<>();
         long bytes = 0;
-        long maxBytes = room.isLacking() ? Math.min(room.bytesToTry(), MAX_WRITE_BYTES) : MAX_WRITE_BYTES;
+        long maxBytes = space.isLacking() ? Math.min(space.bytesToTry(), MAX_WRITE_BYTES) : MAX_WRITE_BYTES;
         while (!(held.isEmpty() && waiting.isEmpty()) && (batch.isEmpty() || bytes < maxBytes)) {
             Work work = held.isEmpty() ? waiting.remove() : held.remove();
             batch.add(work);
@@ -241,13 +241,13 @@ public final class AsyncLogWriter {
         }
         writing = true;
         isSettled = false;
-        if (!room.isLacking()) {
+        if (!space.isLacking()) {
             sinceNanos = node.nanoTime();
         }
         return () -> write(batch, persists);
     }
 
-    /** Terms and votes of what waits for room, and what is to be said when they are durable. Null if there are none. */
+    /** Prepares a write of only the latest term and vote while the disk is full. Returns null if there is none. */
     private @Nullable Runnable nextVote() {
         HardState latest = null;
         List<Message> messages = new ArrayList<>();
@@ -282,7 +282,7 @@ public final class AsyncLogWriter {
         } catch (IOException e) {
             node.execute(() -> fail(e));
         } catch (RuntimeException e) {
-            node.execute(() -> fail(new IOException("The log writer broke: " + e, e)));
+            node.execute(() -> fail(new IOException("The log writer failed unexpectedly: " + e, e)));
         }
     }
 
@@ -294,18 +294,18 @@ public final class AsyncLogWriter {
             witness.accept(persists);
             node.executeHere(() -> written(batch, persists));
         } catch (StorageFullException e) {
-            node.execute(() -> noRoom(e, batch));
+            node.execute(() -> onDiskFull(e, batch));
         } catch (IOException e) {
             node.execute(() -> fail(e));
         } catch (RuntimeException e) {
-            node.execute(() -> fail(new IOException("The log writer broke: " + e, e)));
+            node.execute(() -> fail(new IOException("The log writer failed unexpectedly: " + e, e)));
         }
     }
 
-    /** Nothing of it was written: it goes back to where it was. */
-    private void noRoom(StorageFullException cause, List<Work> batch) {
+    /** Requeues a batch that failed on a full disk. None of it was written. */
+    private void onDiskFull(StorageFullException cause, List<Work> batch) {
         writing = false;
-        room.lacks(cause, Math.min(backlogBytes, MAX_WRITE_BYTES), node.nanoTime());
+        space.lacks(cause, Math.min(backlogBytes, MAX_WRITE_BYTES), node.nanoTime());
         List<Work> all = new ArrayList<>(batch);
         all.addAll(held);
         all.addAll(waiting);
@@ -317,8 +317,9 @@ public final class AsyncLogWriter {
     }
 
     /**
-     * Has a snapshot not wait for room for the entries that it takes the place of: nothing is left of what was to be done to the log
-     * before. Terms, votes and messages of then go with it, so that a durable term still says that the log is as it was asked for.
+     * Drops queued entries that a later snapshot replaces, so that the snapshot does not wait for space for them. Their
+     * terms, votes and messages are merged into the snapshot's write, so that a durable term still implies that the log
+     * is as the core requested.
      */
     private void dropReplaced() {
         List<Work> all = new ArrayList<>(held);
@@ -341,9 +342,9 @@ public final class AsyncLogWriter {
     private void written(List<Work> batch, List<Ready.Persist> persists) {
         writing = false;
         if (held.isEmpty() && waiting.isEmpty()) {
-            room.isThere();
-        } else if (room.isLacking()) {
-            room.took(bytesOf(batch), node.nanoTime());
+            space.isThere();
+        } else if (space.isLacking()) {
+            space.took(bytesOf(batch), node.nanoTime());
         }
         batch.forEach(this::done);
         long lastIndex = 0;
@@ -360,11 +361,11 @@ public final class AsyncLogWriter {
                 lastTerm = last.term();
             }
         }
-        // The next write begins before this one is acted upon: the disk is what everybody waits for.
+        // Start the next write before reporting this one: the disk is the bottleneck.
         Runnable next = nextWrite();
         Event.Persisted event = new Event.Persisted(hardState, lastIndex, lastTerm);
         if (next != null) {
-            node.execute(() -> actUpon(event, batch)); // before the next write, which may be through at once
+            node.execute(() -> actUpon(event, batch)); // queued first: the next write may finish at once
             writer.execute(next);
         } else {
             actUpon(event, batch);

@@ -4,86 +4,89 @@ import dev.pando.storage.StorageFullException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the disk has room, as far as is known, and when to try it again where it had none. Owned by the node's loop.
+ * Tracks whether the disk is full, and when to retry a write that failed for lack of space. Runs on the node's loop.
  */
 public final class DiskFullBackoff {
-    private static final long FIRST_PAUSE_NANOS = 250_000_000;
+    private static final long FIRST_BACKOFF_NANOS = 250_000_000;
 
-    private final long longestPauseNanos;
+    private final long maxBackoffNanos;
     private @Nullable StorageFullException lack;
-    private long pauseNanos;
-    private long againNanos;
+    private long backoffNanos;
+    private long retryAtNanos;
 
-    /** What there has to be room for before there is room again. */
+    /** How many bytes must be written successfully before the disk no longer counts as full. */
     private long refusedBytes;
 
-    /** What there was room for since there was none. */
+    /** Bytes written successfully since the last failure. */
     private long takenBytes;
 
-    private DiskFullBackoff(long longestPauseNanos) {
-        this.longestPauseNanos = longestPauseNanos;
+    private DiskFullBackoff(long maxBackoffNanos) {
+        this.maxBackoffNanos = maxBackoffNanos;
     }
 
-    /** For attempts that cost nothing where there is still none. */
+    /** Retries at a short, fixed interval, for attempts that cost nothing while the disk is full. */
     static DiskFullBackoff askedOften() {
-        return new DiskFullBackoff(FIRST_PAUSE_NANOS);
+        return new DiskFullBackoff(FIRST_BACKOFF_NANOS);
     }
 
-    /** For attempts each of which fills what room there is for a moment: soon at first, and later seldom. */
+    /** Retries with exponential back-off, for attempts that briefly use up the remaining space. */
     public static DiskFullBackoff askedSeldom() {
-        return new DiskFullBackoff(32 * FIRST_PAUSE_NANOS);
+        return new DiskFullBackoff(32 * FIRST_BACKOFF_NANOS);
     }
 
-    /** There was none. */
+    /** Records a failure on a full disk. */
     public void lacks(StorageFullException cause, long nowNanos) {
         lacks(cause, 0, nowNanos);
     }
 
-    /** There was none for so much. */
+    /** Records that a write of this many bytes failed on a full disk. */
     void lacks(StorageFullException cause, long bytes, long nowNanos) {
-        boolean isNew = lack == null || pauseNanos == 0;
-        pauseNanos = isNew ? FIRST_PAUSE_NANOS : Math.min(longestPauseNanos, 2 * pauseNanos);
-        againNanos = nowNanos + pauseNanos;
+        boolean isNew = lack == null || backoffNanos == 0;
+        backoffNanos = isNew ? FIRST_BACKOFF_NANOS : Math.min(maxBackoffNanos, 2 * backoffNanos);
+        retryAtNanos = nowNanos + backoffNanos;
         refusedBytes = lack == null ? bytes : Math.max(refusedBytes, bytes);
         takenBytes = 0;
         lack = cause;
     }
 
-    /** There was some for so much: what is left of a file that was filled before, or more. The next piece is worth trying at once. */
+    /**
+     * Records a successful write, which may only have used the rest of a preallocated file. The next write may be tried
+     * at once.
+     */
     void took(long bytes, long nowNanos) {
         takenBytes += bytes;
-        againNanos = nowNanos;
+        retryAtNanos = nowNanos;
         if (takenBytes >= refusedBytes) {
             isThere();
         }
     }
 
-    /** How much to try at once: little at first, and then as much as there was room for, so that it doubles. */
+    /** How many bytes to try next: few at first, then as many as have succeeded so far, so that the amount doubles. */
     long bytesToTry() {
         return Math.max(1, takenBytes);
     }
 
-    /** There was some. */
+    /** Records that the disk has space. */
     public void isThere() {
         lack = null;
     }
 
-    /** Something was deleted, so that it is worth trying at once. */
+    /** Allows an immediate retry because files were deleted. */
     void made() {
-        pauseNanos = 0;
+        backoffNanos = 0;
     }
 
     public boolean isLacking() {
         return lack != null;
     }
 
-    /** What there was no room for; null if there was room. */
+    /** The last failure; null if the disk is not full. */
     @Nullable StorageFullException lack() {
         return lack;
     }
 
-    /** Whether to try again. */
+    /** Whether a retry is due. */
     public boolean mayBeThere(long nowNanos) {
-        return pauseNanos == 0 || nowNanos - againNanos >= 0;
+        return backoffNanos == 0 || nowNanos - retryAtNanos >= 0;
     }
 }

@@ -18,15 +18,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands applied entries to whoever listens, each at a pace of its own: what is recent from memory, the rest from disk.
- * Runs on another loop than the node, so that neither slow listeners nor slow reads delay it; while nobody listens, nothing
- * runs.
+ * Delivers applied entries to listeners, each at its own pace: recent entries from memory, older ones from disk. It
+ * runs on a different loop than the node, so that slow listeners and slow reads do not delay the node. Without
+ * listeners it does no work.
  */
 public final class EntryDispatcher {
     private static final int RECENT_BYTES = 4 << 20;
     private static final int READ_BYTES = 256 << 10;
 
-    /** Of entries on their way to this loop; beyond it, listeners read from disk. */
+    /** Bounds the entries queued for this loop. Beyond the bound, listeners read from disk. */
     private static final long MAX_QUEUED_BYTES = 16 << 20;
 
     private final EventLoop loop;
@@ -35,37 +35,37 @@ public final class EntryDispatcher {
     private final Consumer<Throwable> onBrokenListener;
     private final AtomicLong queuedBytes = new AtomicLong();
 
-    /** Those there are, and those that are about to be. */
+    /** The number of listeners, including those whose registration is still queued. */
     private final AtomicInteger listeners = new AtomicInteger();
 
-    /** Added to by any thread; taken from by this loop. */
+    /** Any thread adds tasks; this loop removes them. */
     private final List<Runnable> postponed = Collections.synchronizedList(new ArrayList<>());
 
-    // What the node has said last. Written by its loop.
-    private volatile long saidApplied;
-    private volatile long saidDurable;
+    // The indexes that the node last reported. Written by the node's loop.
+    private volatile long reportedApplied;
+    private volatile long reportedDurable;
 
-    // All below: this loop's.
+    // The fields below belong to this loop.
     private final List<Feed> feeds = new ArrayList<>();
 
     private final RecentEntries recent = new RecentEntries(RECENT_BYTES);
     private long applied;
     private long durable;
 
-    /** Set when everybody's feed has ended, before the loop closes. Read by any thread. */
+    /** Set when all feeds end, before the loop closes. Read by any thread. */
     private volatile @Nullable Throwable ended;
 
-    /** Where entries go. Called on this loop. */
+    /** Receives entries. Called on the dispatcher's loop. */
     public interface Sink {
         void accept(List<LogEntry> entries);
 
-        /** No more will come: null if all that was asked for has been handed over, the cause otherwise. */
+        /** Ends the stream. The cause is null if all requested entries were delivered. */
         void ended(@Nullable Throwable cause);
     }
 
     /**
-     * @param onFailure runs what it is given when it is worth to read once more, or ends everybody's feed
-     * @param onBrokenListener hears what a listener's code lets out, which is no matter of the others
+     * @param onFailure receives a failed read, and either runs its retry later or ends all feeds
+     * @param onBrokenListener receives an exception from one listener's code; other listeners are not affected
      */
     public EntryDispatcher(
             EventLoop loop,
@@ -82,13 +82,13 @@ public final class EntryDispatcher {
         return loop;
     }
 
-    /** The node has applied these. Called by the node's loop. */
+    /** Reports entries that the node has applied. Called by the node's loop. */
     public void applied(List<LogEntry> entries, long durableIndex) {
         long last = entries.get(entries.size() - 1).index();
-        saidApplied = last;
-        saidDurable = durableIndex;
+        reportedApplied = last;
+        reportedDurable = durableIndex;
         if (listeners.get() == 0) {
-            return; // who comes next reads from disk what was said now
+            return; // a later listener reads these entries from disk
         }
         long bytes = Entries.bytesOf(entries);
         if (queuedBytes.get() + bytes > MAX_QUEUED_BYTES) {
@@ -103,7 +103,7 @@ public final class EntryDispatcher {
         });
     }
 
-    /** At once to those who have come that far and have room; only where others lag are entries kept for them. */
+    /** Delivers to listeners that are caught up and have credit. Caches the entries only if another listener lags. */
     private void handOut(List<LogEntry> entries, long bytes) {
         boolean isKept = false;
         for (Feed feed : List.copyOf(feeds)) {
@@ -114,28 +114,28 @@ public final class EntryDispatcher {
         }
     }
 
-    /** A snapshot takes the place of what would have been applied up to its index. Called by the node's loop. */
+    /** Reports that a snapshot has replaced the entries up to this index. Called by the node's loop. */
     public void installed(long index) {
-        saidApplied = index;
-        saidDurable = index;
+        reportedApplied = index;
+        reportedDurable = index;
         if (listeners.get() > 0) {
             loop.execute(() -> advance(index, index));
         }
     }
 
-    /** More is durable. Called by the node's loop. */
+    /** Reports a new durable index. Called by the node's loop. */
     public void durable(long durableIndex) {
-        boolean isAwaited = saidApplied > saidDurable;
-        saidDurable = durableIndex;
+        boolean isAwaited = reportedApplied > reportedDurable;
+        reportedDurable = durableIndex;
         if (isAwaited && listeners.get() > 0) {
             loop.execute(() -> advance(applied, durableIndex));
         }
     }
 
     /**
-     * Runs a task on this loop after a while, or when everybody's feed has ended if that is sooner. Called by any thread.
+     * Runs a task on this loop after the delay, or earlier if all feeds end. Called by any thread.
      *
-     * @return false if it is too late for that
+     * @return false if the feeds have already ended
      */
     boolean postpone(long delayNanos, Runnable task) {
         synchronized (postponed) {
@@ -152,7 +152,7 @@ public final class EntryDispatcher {
         return true;
     }
 
-    /** Everybody's feed ends. Called by any thread. */
+    /** Ends all feeds. Called by any thread. */
     public void end(@Nullable Throwable cause) {
         Throwable why = cause == null ? new ClosedException("The member is closed.") : cause;
         ended = why;
@@ -167,7 +167,7 @@ public final class EntryDispatcher {
         });
     }
 
-    /** What one listener's code throws is no matter of the others. */
+    /** Keeps an exception in one listener's code from affecting the others. */
     private void guarded(Runnable toSink) {
         try {
             toSink.run();
@@ -177,9 +177,9 @@ public final class EntryDispatcher {
     }
 
     /**
-     * Begins to feed a sink. Called by any thread.
+     * Starts feeding a sink. Called by any thread.
      *
-     * @param lastIndex where it ends, be it applied already or not; {@code Long.MAX_VALUE} to go on for ever
+     * @param lastIndex the last index to deliver, applied yet or not; {@code Long.MAX_VALUE} to follow the log
      */
     public Feed feed(long fromIndex, long lastIndex, Sink sink) {
         Feed feed = new Feed(fromIndex, lastIndex, sink);
@@ -188,15 +188,15 @@ public final class EntryDispatcher {
             Throwable cause = ended;
             if (cause == null) {
                 feeds.add(feed);
-                advance(saidApplied, saidDurable); // what was said while nobody listened
+                advance(reportedApplied, reportedDurable); // catch up with reports made while there was no listener
             } else {
                 listeners.decrementAndGet();
-                guarded(() -> sink.ended(cause)); // since whoever asked has looked
+                guarded(() -> sink.ended(cause)); // the dispatcher ended after the caller's check
             }
         });
         Throwable why = ended;
         if (why != null) {
-            sink.ended(why); // the loop may be gone; to hear it twice does no harm
+            sink.ended(why); // the loop may be closed; a second notification is harmless
         }
         return feed;
     }
@@ -210,7 +210,7 @@ public final class EntryDispatcher {
         dropPassed();
     }
 
-    /** What all listeners have been handed is not kept: whoever begins there reads it from disk. */
+    /** Evicts cached entries that all listeners have received. A later listener reads them from disk. */
     private void dropPassed() {
         long needed = Long.MAX_VALUE;
         for (Feed feed : feeds) {
@@ -223,19 +223,19 @@ public final class EntryDispatcher {
         SnapshotStore.Snapshot snapshot = store.snapshots().current();
         long covered = snapshot == null ? store.baseIndex() : snapshot.point().index();
         return new CompactedException(
-                "Entry " + index + " was dropped: the log begins after " + store.baseIndex() + ", and a snapshot up to "
-                        + covered + " takes the place of what was before. Begin with that: listenFromSnapshot().",
+                "Entry " + index + " was compacted: the log begins after " + store.baseIndex() + ", and a snapshot up to "
+                        + covered + " replaces the earlier entries. Start from the snapshot with listenFromSnapshot().",
                 covered);
     }
 
-    /** One listener's place in the log. */
+    /** One listener's position in the log. */
     public final class Feed {
         private final Sink sink;
         private long next;
         private final long lastIndex;
         private long credit;
 
-        /** It is about to go on by itself. */
+        /** Whether a further delivery is already scheduled. */
         private boolean pumping;
 
         private Feed(long fromIndex, long lastIndex, Sink sink) {
@@ -244,7 +244,7 @@ public final class EntryDispatcher {
             this.sink = sink;
         }
 
-        /** The sink has room for so many more bytes. Called by any thread. */
+        /** Allows this many more bytes to be delivered. Called by any thread. */
         public void credit(long bytes) {
             loop.execute(() -> {
                 credit += bytes;
@@ -258,11 +258,13 @@ public final class EntryDispatcher {
 
         private void remove() {
             if (feeds.remove(this) && listeners.decrementAndGet() == 0) {
-                recent.clear(); // what comes next is not added
+                recent.clear(); // the cache is not fed without listeners
             }
         }
 
-        /** Whether these are all that it needs next, and were handed over. */
+        /**
+         * Delivers the entries if they are exactly the next ones that the listener needs, and returns whether it did.
+         */
         private boolean takes(List<LogEntry> entries, long bytes) {
             boolean isNext = entries.get(0).index() == next
                     && entries.get(entries.size() - 1).index() <= lastIndex;
@@ -299,7 +301,7 @@ public final class EntryDispatcher {
             List<LogEntry> wanted = Entries.of(entries).subList(0, count);
             hand(wanted, Entries.bytesOf(wanted));
             if (next > lastIndex || (credit > 0 && next <= applied)) {
-                // One chunk a turn, so that a listener far behind doesn't hold up the others.
+                // Deliver one chunk per task, so that a lagging listener does not hold up the others.
                 pumping = true;
                 pumpLater();
             }
@@ -321,7 +323,7 @@ public final class EntryDispatcher {
         private List<LogEntry> take() {
             int maxBytes = (int) Math.min(credit, READ_BYTES);
             if (next <= store.baseIndex()) {
-                return endCompacted(); // though it may be in memory still: what is dropped is dropped for all
+                return endCompacted(); // even if the entry is still cached, so that all listeners behave alike
             }
             if (recent.has(next)) {
                 return recent.from(next, maxBytes);

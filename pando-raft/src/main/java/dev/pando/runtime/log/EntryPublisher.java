@@ -9,14 +9,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** Committed entries for reactive subscribers: each starts at the same index, and gets what it requests. */
+/** Publishes committed entries to reactive subscribers. Each starts at the same index and controls its own demand. */
 public final class EntryPublisher implements Flow.Publisher<Entry> {
     private static final int BUFFER_BYTES = 256 << 10;
 
-    /** A subscriber's executor that is full is tried again after so long, and so often. */
-    private static final long AGAIN_NANOS = 10_000_000;
+    /** The delay between retries when a subscriber's executor rejects a task. */
+    private static final long RETRY_NANOS = 10_000_000;
 
-    private static final int MOST_REFUSALS = 6_000;
+    private static final int MAX_REJECTIONS = 6_000;
 
     private final EntryDispatcher delivery;
     private final long fromIndex;
@@ -33,7 +33,7 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
         new Subscription(subscriber).begin();
     }
 
-    /** One subscriber: signals are given by at most one task on the executor at a time. */
+    /** One subscriber's subscription. At most one task on the executor signals the subscriber at a time. */
     private final class Subscription implements Flow.Subscription, EntryDispatcher.Sink {
         private final Flow.Subscriber<? super Entry> subscriber;
         private final EntryDispatcher.Feed feed;
@@ -43,10 +43,13 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
         private long demand;
         private boolean running = true; // until onSubscribe was called
 
-        /** How often in a row the executor did not take it. Whoever runs has this. */
-        private int refusals;
+        /** Consecutive rejections by the executor. Owned by the running task. */
+        private int rejections;
 
-        /** Bytes that were handed over. The feed hears of many at once, since each time may cost it a read. Whoever runs has this. */
+        /**
+         * Bytes delivered but not yet credited to the feed. Credit is batched because each grant may cost a disk read.
+         * Owned by the running task.
+         */
         private long owedCredit;
 
         private boolean over;
@@ -128,22 +131,24 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
             try {
                 executor.execute(this::drain);
             } catch (RuntimeException e) {
-                refused();
+                rejected();
             }
         }
 
-        /** The subscriber's executor may be full for a moment. Where it takes nothing more nobody is there to be told. */
-        private void refused() {
+        /**
+         * Retries later, since the executor may be full only briefly. Cancels if it is shut down or keeps rejecting.
+         */
+        private void rejected() {
             boolean isGone = executor instanceof ExecutorService service && service.isShutdown();
-            if (isGone || ++refusals == MOST_REFUSALS) {
+            if (isGone || ++rejections == MAX_REJECTIONS) {
                 cancel();
-            } else if (!delivery.postpone(AGAIN_NANOS, this::submit)) {
-                drain(); // here: there is no other chance
+            } else if (!delivery.postpone(RETRY_NANOS, this::submit)) {
+                drain(); // on this thread: the dispatcher has ended and cannot retry
             }
         }
 
         private void drain() {
-            refusals = 0;
+            rejections = 0;
             for (Entry next = take(); next != null; next = take()) {
                 subscriber.onNext(next);
                 owedCredit += next.encoded().length();
@@ -154,7 +159,7 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
             }
         }
 
-        /** The next entry to hand over, or null when there is nothing to do for now. */
+        /** Returns the next entry to deliver, or null if there is nothing to do now. */
         private @Nullable Entry take() {
             Throwable cause;
             synchronized (this) {

@@ -4,7 +4,7 @@ import dev.pando.core.entry.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The last entries that were applied, without gaps, as many as are needed and fit into a bound of bytes. For one thread. */
+/** A size-bounded cache of the most recently applied entries, without gaps. Not thread-safe. */
 final class RecentEntries {
     private final long maxBytes;
 
@@ -21,7 +21,7 @@ final class RecentEntries {
         return size > 0 && index >= firstIndex && index < firstIndex + size;
     }
 
-    /** Adds entries; what is there is dropped if they don't follow it. */
+    /** Adds entries. Clears the cache first if they do not directly follow it. */
     void add(List<LogEntry> entries) {
         if (size > 0 && entries.get(0).index() != firstIndex + size) {
             clear();
@@ -31,7 +31,7 @@ final class RecentEntries {
         }
     }
 
-    /** The entries from an index on, which is {@linkplain #has here}: at least one, then as many as fit. */
+    /** Returns entries from a {@linkplain #has cached} index on: at least one, then as many as fit the limit. */
     List<LogEntry> from(long index, long limitBytes) {
         List<LogEntry> taken = new ArrayList<>();
         long takenBytes = 0;
@@ -43,7 +43,7 @@ final class RecentEntries {
         return taken;
     }
 
-    /** Those before an index are not needed any more. */
+    /** Evicts the entries before this index. */
     void dropBefore(long index) {
         while (size > 0 && firstIndex < index) {
             removeFirst();

@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The clients that read the log through this member. Owned by the node's loop. */
+/** Streams the log to the clients that read it through this member. Runs on the node's loop. */
 public final class TailServer {
     private static final int MAX_PACKET_BYTES = 512 << 10;
     private static final int MAX_PER_CONNECTION = 64;
 
-    /** To learn where the log ends: spread over an election timeout. */
+    /** How many times the read index is requested, spread over one election timeout. */
     private static final int ATTEMPTS = 20;
 
     private final NodeContext node;
@@ -26,7 +26,7 @@ public final class TailServer {
     private final EntryDispatcher delivery;
     private final long group;
 
-    // Looked up by identity, never walked.
+    // Looked up by identity, never iterated.
     private final IdentityHashMap<Connection, Map<Long, Tailing>> tails = new IdentityHashMap<>();
 
     public TailServer(NodeContext node, LeaderRequests leaderRequests, EntryDispatcher delivery, long group) {
@@ -39,7 +39,7 @@ public final class TailServer {
     public void begin(Connection connection, Packet.Tail tail) {
         Map<Long, Tailing> own = tails.computeIfAbsent(connection, c -> new TreeMap<>());
         String trouble = own.size() >= MAX_PER_CONNECTION || own.containsKey(tail.requestId())
-                ? "A connection may read the log " + MAX_PER_CONNECTION + " times at once, under ids of their own."
+                ? "A connection may have at most " + MAX_PER_CONNECTION + " tails, each with its own request id."
                 : tail.fromIndex() < 1 || tail.creditBytes() < 0
                         ? "The log begins at index 1, not " + tail.fromIndex() + "."
                         : null;
@@ -60,8 +60,8 @@ public final class TailServer {
     }
 
     /**
-     * What was committed anywhere before the client asked is what it gets: this member may not have heard of all of it.
-     * Where no leader answers, it is what this member has.
+     * Ends the tail at the read index, so that the client gets everything committed before its request even if this
+     * member lags. If no leader responds, the tail ends at this member's applied index.
      */
     private void askForEnd(Tailing tailing, int attempts) {
         leaderRequests.handle(new Packet.ReadIndex(node.nextRequestId(), false, false), answer -> {
@@ -97,7 +97,7 @@ public final class TailServer {
         }
     }
 
-    /** One reading of the log; until it is known where it ends it has no feed. */
+    /** One tail of the log. It has no feed until its last index is known. */
     private final class Tailing {
         private final Connection connection;
         private final Packet.Tail tail;
@@ -135,7 +135,7 @@ public final class TailServer {
         }
     }
 
-    /** Called on the delivery loop. */
+    /** Sends entries to a client. Called on the delivery loop. */
     private final class ToConnection implements EntryDispatcher.Sink {
         private final Connection connection;
         private final long requestId;
@@ -167,7 +167,7 @@ public final class TailServer {
 
         private void send(List<LogEntry> entries) {
             if (!connection.send(group, new Packet.TailEntries(requestId, List.copyOf(entries)))) {
-                // A gap must not go unnoticed: the client goes on from where it is, over a new connection.
+                // Closing prevents a silent gap: the client resumes from its position over a new connection.
                 connection.close();
             }
         }

@@ -3,26 +3,26 @@ package dev.pando.runtime.metrics;
 import dev.pando.internal.EventLoop;
 
 /**
- * How long entries take from when they come into this leader's log until they are committed. Of entries that come together one
- * time is kept, and of a great many batches under way only some. Owned by the node's loop.
+ * Measures the time from an entry's append on this leader to its commit. It keeps one timestamp per batch, for a
+ * bounded number of batches in flight. Runs on the node's loop.
  */
 public final class CommitLatencyTracker {
-    private static final int MOST = 1_024;
+    private static final int MAX_BATCHES = 1_024;
 
     private final EventLoop node;
     private final LatencyHistogram latencies;
     private final EventRecorder recorder;
 
-    /** The last entry of each batch under way, in a ring. */
-    private final long[] indexes = new long[MOST];
+    /** The last index of each batch in flight, as a ring. */
+    private final long[] indexes = new long[MAX_BATCHES];
 
-    /** When it came. */
-    private final long[] nanos = new long[MOST];
+    /** When each batch was appended. */
+    private final long[] nanos = new long[MAX_BATCHES];
 
     private int first;
     private int size;
 
-    /** The last entry whose time was recorded, or that came before those under way. */
+    /** The last index that was measured, or that precedes the batches in flight. */
     private long reached;
 
     CommitLatencyTracker(EventLoop node, LatencyHistogram latencies, EventRecorder recorder) {
@@ -31,15 +31,15 @@ public final class CommitLatencyTracker {
         this.recorder = recorder;
     }
 
-    /** Entries up to {@code lastIndex} have come into the log, from {@code firstIndex} on. */
+    /** Records that the entries from {@code firstIndex} to {@code lastIndex} were appended. */
     public void appended(long firstIndex, long lastIndex) {
-        if (size == MOST) {
-            return; // they are counted with those that come next
+        if (size == MAX_BATCHES) {
+            return; // these entries are counted with the next batch
         }
         if (size == 0) {
             reached = firstIndex - 1;
         }
-        int place = (first + size++) % MOST;
+        int place = (first + size++) % MAX_BATCHES;
         indexes[place] = lastIndex;
         nanos[place] = node.nanoTime();
     }
@@ -54,12 +54,12 @@ public final class CommitLatencyTracker {
             latencies.record(now - nanos[first], entries, now);
             recorder.committed(indexes[first], entries, now - nanos[first]);
             reached = indexes[first];
-            first = (first + 1) % MOST;
+            first = (first + 1) % MAX_BATCHES;
             size--;
         }
     }
 
-    /** This member does not lead any more, or only just: what was under way may never be committed. */
+    /** Forgets the batches in flight after a change of leadership, since they may never commit. */
     void clear() {
         size = 0;
     }

@@ -14,15 +14,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has happened, as this member saw it: the latest is kept for whoever looks later, and told to whoever watches. Written by
- * the node's loop, read by any thread; those who watch are called back on the delivery loop.
+ * Keeps the member's most recent events and publishes them to subscribers. The node's loop writes, any thread reads,
+ * and subscribers are called on the delivery loop.
  */
 public final class EventHistory {
     private final LongSupplier uptimeMs;
     private final EventLoop callbacks;
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
-    /** Replaced as a whole: events are few. */
+    /** Copied on write, since events are rare. */
     private volatile List<MemberEvent> events = List.of();
 
     private long count;
@@ -32,7 +32,7 @@ public final class EventHistory {
         this.callbacks = callbacks;
     }
 
-    /** Oldest first. */
+    /** Returns the retained events, oldest first. */
     public List<MemberEvent> events() {
         return events;
     }
@@ -46,29 +46,29 @@ public final class EventHistory {
         }
         all.add(event);
         events = List.copyOf(all);
-        watchers.forEach(watcher -> callbacks.execute(watcher::tell));
+        watchers.forEach(watcher -> callbacks.execute(watcher::deliver));
         return event;
     }
 
-    /** Beginning with those that are kept. */
+    /** Subscribes to events, starting with the retained ones. */
     public Member.Subscription watch(Consumer<MemberEvent> consumer) {
         Watcher watcher = new Watcher(consumer);
         callbacks.execute(() -> {
             watchers.add(watcher);
-            watcher.tell();
+            watcher.deliver();
         });
         return () -> callbacks.execute(() -> {
             watchers.remove(watcher);
-            watcher.isGone = true; // it may be about to be told
+            watcher.isGone = true; // a notification may already be queued
         });
     }
 
-    /** The callbacks' loop's. */
+    /** A subscriber. Runs on the callback loop. */
     private final class Watcher {
         private final Consumer<MemberEvent> consumer;
 
-        /** The number of the last that it was told. */
-        private long told;
+        /** The number of the last event delivered. */
+        private long delivered;
 
         private boolean isGone;
 
@@ -76,10 +76,10 @@ public final class EventHistory {
             this.consumer = consumer;
         }
 
-        void tell() {
+        void deliver() {
             for (MemberEvent event : events) {
-                if (event.number() > told && !isGone) {
-                    told = event.number();
+                if (event.number() > delivered && !isGone) {
+                    delivered = event.number();
                     consumer.accept(event);
                 }
             }

@@ -4,39 +4,39 @@ import dev.pando.MemberEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one member tells the JDK's Flight Recorder. While nobody records that costs a look at a flag for each batch, and nothing
- * where there is no Flight Recorder: its module may be left out of a runtime. May be called by any thread.
+ * Reports one member's events to JDK Flight Recorder. Without a recording, it costs one flag check per batch; in a
+ * runtime without the {@code jdk.jfr} module, it does nothing. Thread-safe.
  */
 public interface EventRecorder {
 
     /** Records nothing. */
     EventRecorder NONE = new EventRecorder() {};
 
-    /** For a member, by the first digits of its id. */
+    /** Creates a recorder for the member with this abbreviated id. */
     static EventRecorder of(String member, long group) {
-        // Named in one class alone, which is not loaded where there is no such module.
+        // Only JfrEventRecorder refers to jdk.jfr, and it is not loaded if the module is missing.
         boolean isThere = ModuleLayer.boot().findModule("jdk.jfr").isPresent();
         return isThere ? new JfrEventRecorder(member, group) : NONE;
     }
 
-    /** A write to the log begins; null where nobody records. */
+    /** Starts timing a log write. Returns null if no recording is running. */
     default @Nullable Write write() {
         return null;
     }
 
     /**
-     * Entries were committed that had come together.
+     * Records the commit of a batch of entries.
      *
-     * @param lastIndex the last of them
-     * @param nanos since they came into the leader's log
+     * @param lastIndex the batch's last index
+     * @param nanos the time since the leader appended the batch
      */
     default void committed(long lastIndex, long entries, long nanos) {}
 
     default void happened(MemberEvent event) {}
 
-    /** A write that is under way. */
+    /** A write in flight. */
     interface Write {
-        /** It is durable. */
+        /** Records that the write is durable. */
         void end(long entries, long bytes);
     }
 }

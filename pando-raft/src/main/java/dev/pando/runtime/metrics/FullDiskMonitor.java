@@ -6,7 +6,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.storage.StorageFullException;
 import org.jspecify.annotations.Nullable;
 
-/** Says that the disk has no room for the log, and that it has again. Owned by the node's loop. */
+/** Reports when the disk is too full for the log, and when space is available again. Runs on the node's loop. */
 final class FullDiskMonitor {
     private final NodeContext node;
     private final NodeMonitor monitor;
@@ -19,15 +19,15 @@ final class FullDiskMonitor {
         this.reminder = new LogThrottle(node.loop());
     }
 
-    /** @param lack what there is no room for; null if there is */
+    /** @param lack the failure of the write that needs space; null if the disk is not full */
     void tick(@Nullable StorageFullException lack) {
         if (lack != null && reminder.isDue()) {
             monitor.note(
                     MemberEvent.Kind.FULL_DISK,
                     null,
-                    lack.getMessage() + " Until then this member votes, and stores no entries.");
+                    lack.getMessage() + " Until then this member still votes but stores no entries.");
         } else if (lack == null && wasFull) {
-            node.log().info("There is room on the disk again.");
+            node.log().info("Disk space is available again.");
             reminder.reset();
         }
         wasFull = lack != null;

@@ -11,9 +11,9 @@ import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 import org.jspecify.annotations.Nullable;
 
-/** The events that a member gives to the JDK's Flight Recorder: {@code docs/observability.md} shows what to make of them. */
+/** Emits a member's JDK Flight Recorder events, which {@code docs/operations/monitoring.md} describes. */
 final class JfrEventRecorder implements EventRecorder {
-    /** Only asked whether anybody records, so that nothing is made as long as nobody does. */
+    /** Used only to check whether a recording is running, so that no event is allocated otherwise. */
     private static final SyncEvent SYNC = new SyncEvent();
 
     private static final CommitEvent COMMIT = new CommitEvent();
@@ -63,7 +63,7 @@ final class JfrEventRecorder implements EventRecorder {
         event.commit();
     }
 
-    /** What all have. */
+    /** The fields that all events share. */
     @Category("Pando")
     @StackTrace(false)
     abstract static class OfMember extends Event {
@@ -76,7 +76,7 @@ final class JfrEventRecorder implements EventRecorder {
 
     @Name("dev.pando.Sync")
     @Label("Sync")
-    @Description("A write to the log, with its sync")
+    @Description("A write to the log, including its fsync")
     static final class SyncEvent extends OfMember implements Write {
         @Label("Entries")
         long entries;
@@ -95,7 +95,7 @@ final class JfrEventRecorder implements EventRecorder {
 
     @Name("dev.pando.Commit")
     @Label("Commit")
-    @Description("Entries were committed that had come into the leader's log together")
+    @Description("A batch of entries was committed")
     static final class CommitEvent extends OfMember {
         @Label("Last Index")
         long lastIndex;
@@ -104,14 +104,14 @@ final class JfrEventRecorder implements EventRecorder {
         long entries;
 
         @Label("Latency")
-        @Description("Since they came into the leader's log")
+        @Description("Time since the leader appended the batch")
         @Timespan(Timespan.NANOSECONDS)
         long latency;
     }
 
     @Name("dev.pando.Event")
     @Label("Cluster Event")
-    @Description("An election, a new leader, a change of the membership, a snapshot, or trouble")
+    @Description("An election, a new leader, a membership change, a snapshot, or a failure")
     static final class ClusterEvent extends OfMember {
         @Label("Kind")
         @Nullable String kind;

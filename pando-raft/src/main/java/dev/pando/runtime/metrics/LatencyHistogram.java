@@ -5,21 +5,21 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How long something took, of late: counted in buckets that are the wider the longer it took, 16 for each doubling. To record
- * costs some additions, and allocates nothing but a new window now and then.
+ * A histogram of recent latencies, with 16 buckets for each power of two. Recording takes a few additions and allocates
+ * only when a new time window starts.
  *
- * <p>One loop records, any thread reads; a reader may miss what is being recorded.
+ * <p>One loop records and any thread reads; a reader may miss a concurrent update.
  */
 public final class LatencyHistogram {
-    /** What is read is of this window and the one before. */
+    /** The length of a window. A read covers the current window and the previous one. */
     private static final long WINDOW_NANOS = 30_000_000_000L;
 
-    /** Up to here each microsecond has a bucket of its own. */
+    /** Below this value, each microsecond has its own bucket. */
     private static final int EXACT = 32;
 
     private static final int PER_DOUBLING = 16;
 
-    /** An hour and more: longer is counted as that. */
+    /** Latencies above 2^32 microseconds (over an hour) count in the last bucket. */
     private static final int MAX_BITS = 32;
 
     private static final int BUCKETS = EXACT + (MAX_BITS - 5) * PER_DOUBLING;
@@ -29,7 +29,7 @@ public final class LatencyHistogram {
     private volatile Window current;
     private volatile Window before;
 
-    /** What was recorded from a time on. */
+    /** The counts recorded since a point in time. */
     private record Window(long sinceNanos, AtomicIntegerArray counts) {
         Window(long sinceNanos) {
             this(sinceNanos, new AtomicIntegerArray(BUCKETS));
@@ -41,7 +41,7 @@ public final class LatencyHistogram {
         before = current;
     }
 
-    /** So many things took so long, and have ended now. */
+    /** Records {@code times} operations that took {@code nanos} each and ended now. */
     void record(long nanos, long times, long nowNanos) {
         if (nowNanos - current.sinceNanos >= WINDOW_NANOS) {
             boolean isLate = nowNanos - current.sinceNanos >= 2 * WINDOW_NANOS;
@@ -74,7 +74,7 @@ public final class LatencyHistogram {
                 percentile(counts, inAll, 1));
     }
 
-    /** Nothing where all of it is too long ago. */
+    /** Adds a window's counts unless the window is too old, and returns how many it added. */
     private static long add(Window window, long nowNanos, long[] counts) {
         long added = 0;
         if (nowNanos - window.sinceNanos < 2 * WINDOW_NANOS) {
@@ -111,7 +111,7 @@ public final class LatencyHistogram {
         return EXACT + (bits - 6) * PER_DOUBLING + step;
     }
 
-    /** In microseconds: the most that is counted in a bucket. */
+    /** Returns a bucket's upper bound, in microseconds. */
     private static long longest(int bucket) {
         if (bucket < EXACT) {
             return bucket;

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What a node measures of itself. The node's loop counts, and the writer's what concerns writes; any thread reads. Nobody else
- * than these writes, so that counting takes no more than an addition.
+ * A node's metrics. Each has a single writer (the writer's loop for log writes, otherwise the node's loop), so an
+ * update is a plain addition. Any thread reads.
  */
 public final class NodeMetrics {
     private final EventLoop node;
@@ -47,12 +47,12 @@ public final class NodeMetrics {
         return (node.nanoTime() - startNanos) / 1_000_000;
     }
 
-    /** Of entries that this leader appends. The node's loop records. */
+    /** Commit latencies of the entries that this leader appends. The node's loop records them. */
     LatencyHistogram commits() {
         return commits;
     }
 
-    /** Of writes to the log, with their syncs. The writer's loop records. */
+    /** Latencies of log writes, including their fsyncs. The writer's loop records them. */
     LatencyHistogram writes() {
         return writes;
     }
@@ -98,7 +98,7 @@ public final class NodeMetrics {
         count.lazySet(count.get() + more);
     }
 
-    /** As of now. Called by any thread. */
+    /** Returns the current values. Called by any thread. */
     public Vitals vitals(Vitals.Waiting waiting) {
         long now = node.nanoTime();
         SnapshotStore.Snapshot snapshot = store.snapshots().current();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * A node seen from outside (D14): what it measures, what has happened, and where that is said: in its status, to those who watch,
- * in the log, and to the Flight Recorder. Owned by the node's loop, but for what its parts say of other threads.
+ * Holds a node's metrics and publishes its events: to the status, to subscribers, to the log and to Flight Recorder.
+ * Runs on the node's loop, except where a method says otherwise.
  */
 public final class NodeMonitor {
     /** The state that a leader reports for an unresponsive member. */
@@ -34,7 +34,7 @@ public final class NodeMonitor {
     private final SlowDiskMonitor slowDisk;
     private final FullDiskMonitor fullDisk;
 
-    /** Read by any thread that says something. */
+    /** The current term. Read by any thread that records an event. */
     private volatile long term;
 
     public NodeMonitor(NodeContext node, NodeResources parts) {
@@ -50,7 +50,7 @@ public final class NodeMonitor {
         this.fullDisk = new FullDiskMonitor(node, this);
     }
 
-    /** Something has happened that people want to know. */
+    /** Records an event that operators should see. */
     public void note(MemberEvent.Kind kind, @Nullable MemberId about, String detail) {
         note(kind, about, detail, null);
     }
@@ -74,9 +74,9 @@ public final class NodeMonitor {
     }
 
     /**
-     * There is another term, or leader.
+     * Records a change of term or leader.
      *
-     * @param former who led until now; null if nobody did
+     * @param former the previous leader; null if there was none
      */
     public void termChanged(@Nullable MemberId former) {
         RaftCore core = node.core();
@@ -86,16 +86,16 @@ public final class NodeMonitor {
         commitTimes.clear();
         if (core.role() == Role.CANDIDATE) {
             measurements.campaigned();
-            note(MemberEvent.Kind.ELECTION, node.self(), "This member campaigns.");
+            note(MemberEvent.Kind.ELECTION, node.self(), "This member started an election.");
         } else if (leader != null) {
             measurements.sawLeader();
             boolean isHere = leader.equals(node.self());
             note(
                     MemberEvent.Kind.LEADER,
                     leader,
-                    isHere ? "This member leads." : "Member " + leader.brief() + " leads.");
+                    isHere ? "This member is the leader." : "Member " + leader.brief() + " is the leader.");
         } else if (former != null) {
-            note(MemberEvent.Kind.NO_LEADER, former, "Member " + former.brief() + " leads no more.");
+            note(MemberEvent.Kind.NO_LEADER, former, "Member " + former.brief() + " is no longer the leader.");
         }
     }
 
@@ -105,7 +105,7 @@ public final class NodeMonitor {
         }
     }
 
-    /** Takes note of whom a leader hears no more, and of whom again. */
+    /** Records which members became unresponsive to this leader, and which respond again. */
     public void membersChanged(List<Status.MemberStatus> former, List<Status.MemberStatus> now) {
         if (!node.leads()) {
             return;
@@ -120,7 +120,7 @@ public final class NodeMonitor {
                 note(
                         isSilent ? MemberEvent.Kind.SILENT : MemberEvent.Kind.HEARD,
                         member.id(),
-                        who + (isSilent ? " does not answer." : " answers again."));
+                        who + (isSilent ? " is not responding." : " is responding again."));
             }
         }
     }
@@ -130,7 +130,7 @@ public final class NodeMonitor {
         note(
                 MemberEvent.Kind.SNAPSHOT_TAKEN,
                 null,
-                "A snapshot up to entry " + snapshot.point().index() + " is taken: " + snapshot.fileBytes()
+                "Took a snapshot up to entry " + snapshot.point().index() + ": " + snapshot.fileBytes()
                         + " bytes.");
     }
 
@@ -139,25 +139,25 @@ public final class NodeMonitor {
         note(
                 MemberEvent.Kind.SNAPSHOT_RECEIVED,
                 from,
-                "A snapshot up to entry " + point.index() + " has come from " + from.brief() + ".");
+                "Received a snapshot up to entry " + point.index() + " from " + from.brief() + ".");
     }
 
-    /** What was damaged on disk is as it was, or something else stands for it. */
+    /** Records that corrupt data was repaired or replaced. */
     public void mended(String detail) {
         measurements.mended();
         note(MemberEvent.Kind.MENDED, null, detail);
     }
 
     /**
-     * @param writingNanos for how long the disk has been waited for, or room on it; 0 where it is not
-     * @param lackOfRoom what there is no room for; null if there is
+     * @param writingNanos how long the current write has waited for the disk or for disk space; 0 if none is waiting
+     * @param diskFull the failure of the write that needs space; null if the disk is not full
      */
-    public void tick(long writingNanos, @Nullable StorageFullException lackOfRoom) {
-        slowDisk.tick(lackOfRoom == null ? writingNanos : 0);
-        fullDisk.tick(lackOfRoom);
+    public void tick(long writingNanos, @Nullable StorageFullException diskFull) {
+        slowDisk.tick(diskFull == null ? writingNanos : 0);
+        fullDisk.tick(diskFull);
     }
 
-    /** What the member has to say besides. */
+    /** The member's logger. */
     public MemberLogger log() {
         return log;
     }
@@ -172,12 +172,12 @@ public final class NodeMonitor {
         return chronicle;
     }
 
-    /** Of writes to the log. */
+    /** Times writes to the log. */
     public WriteLatencyTracker writeTimes() {
         return writeTimes;
     }
 
-    /** Of entries that this leader appends. */
+    /** Times the commits of the entries that this leader appends. */
     public CommitLatencyTracker commitTimes() {
         return commitTimes;
     }

@@ -6,7 +6,7 @@ import dev.pando.core.membership.Server;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What has changed from one configuration to the next, for people. */
+/** Describes the difference between two configurations in a sentence. */
 final class RosterDiff {
     private RosterDiff() {}
 

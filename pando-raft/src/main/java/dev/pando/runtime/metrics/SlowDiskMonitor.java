@@ -5,39 +5,39 @@ import dev.pando.internal.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 
 /**
- * Notices that the disk takes long: longer than half an election timeout for a write, which costs a leader its followers'
- * patience, or its callers theirs. Owned by the node's loop.
+ * Reports log writes that take longer than half an election timeout, which can make followers or callers time out. Runs
+ * on the node's loop.
  */
 final class SlowDiskMonitor {
-    /** So long after the last slow write the next one is news again. */
-    private static final long FORGIVEN_NANOS = 10 * 60_000_000_000L;
+    /** After this long without a slow write, the next one is reported at once. */
+    private static final long RESET_AFTER_NANOS = 10 * 60_000_000_000L;
 
     private final NodeContext node;
     private final NodeMonitor monitor;
-    private final LogThrottle reminder;
+    private final LogThrottle throttle;
     private long lastNanos;
 
     SlowDiskMonitor(NodeContext node, NodeMonitor monitor) {
         this.node = node;
         this.monitor = monitor;
-        this.reminder = new LogThrottle(node.loop());
+        this.throttle = new LogThrottle(node.loop());
     }
 
-    /** @param nanos for how long the disk has been waited for */
+    /** @param nanos how long the current write has been waiting for the disk */
     void tick(long nanos) {
         if (nanos < node.electionTimeoutNanos() / 2) {
             return;
         }
         long now = node.loop().nanoTime();
-        if (now - lastNanos > FORGIVEN_NANOS) {
-            reminder.reset();
+        if (now - lastNanos > RESET_AFTER_NANOS) {
+            throttle.reset();
         }
         lastNanos = now;
-        if (reminder.isDue()) {
+        if (throttle.isDue()) {
             monitor.note(
                     MemberEvent.Kind.SLOW_DISK,
                     null,
-                    "A write to the disk has been under way for " + nanos / 1_000_000 + " ms.");
+                    "The disk is slow: a write has been in flight for " + nanos / 1_000_000 + " ms.");
         }
     }
 }

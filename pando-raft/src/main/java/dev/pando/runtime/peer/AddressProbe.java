@@ -13,29 +13,29 @@ import dev.pando.transport.Verdict;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Asks once which process is a certain member at an address. Owned by a loop, on which the answer comes. */
+/** Connects once to an address to learn which process runs a given member there. Runs and reports on one loop. */
 public final class AddressProbe implements ConnectionHandler {
     private final long ownIncarnation;
     private final Consumer<Answer> then;
-    private final EventLoop.Timer patience;
+    private final EventLoop.Timer timeout;
     private final Connection connection;
     private boolean over;
 
     /**
-     * What came of it.
+     * The probe's result.
      *
-     * @param incarnation of the process that answers as the member, perhaps the one that asks; null if none does
-     * @param isOnlyStarting whether somebody answers who does not say yet who it is
-     * @param isOtherCluster whether a member of another cluster answers
-     * @param detail why the member does not answer: a sentence
+     * @param incarnation of the process that responded as the member, which may be the prober itself; null if none did
+     * @param isOnlyStarting whether a process responded that is still starting and does not identify itself yet
+     * @param isOtherCluster whether a member of another cluster responded
+     * @param detail a sentence that explains why the member did not respond
      */
     public record Answer(@Nullable Long incarnation, boolean isOnlyStarting, boolean isOtherCluster, String detail) {}
 
     /**
-     * @param cluster of the member
-     * @param member who should be there, null for whoever is
-     * @param ownIncarnation of the process that asks
-     * @param patienceNanos without an answer within that time nobody is there
+     * @param cluster the member's cluster
+     * @param member the member expected at the address; null for any
+     * @param ownIncarnation the incarnation of the probing process
+     * @param timeoutNanos how long to wait for a response
      */
     public AddressProbe(
             EventLoop loop,
@@ -44,12 +44,12 @@ public final class AddressProbe implements ConnectionHandler {
             @Nullable MemberId member,
             String address,
             long ownIncarnation,
-            long patienceNanos,
+            long timeoutNanos,
             Consumer<Answer> then) {
         this.ownIncarnation = ownIncarnation;
         this.then = then;
-        this.patience = loop.schedule(
-                patienceNanos, () -> end(new Answer(null, false, false, "Nobody there answers in time.")));
+        this.timeout = loop.schedule(
+                timeoutNanos, () -> end(new Answer(null, false, false, "No process at that address responded in time.")));
         Hello hello = new Hello(ProtocolLevel.LOWEST, Hello.LEVEL, cluster, null, member, 0, 0, ownIncarnation);
         this.connection = transport.connect(address, hello, PeerConnections.on(loop, this));
     }
@@ -57,7 +57,7 @@ public final class AddressProbe implements ConnectionHandler {
     private void end(Answer answer) {
         if (!over) {
             over = true;
-            patience.cancel();
+            timeout.cancel();
             connection.close();
             then.accept(answer);
         }
@@ -70,7 +70,7 @@ public final class AddressProbe implements ConnectionHandler {
 
     @Override
     public void received(Connection from, long group, Packet packet) {
-        // Nothing was asked for.
+        // The probe sends no request, so it expects no packet.
     }
 
     @Override

@@ -11,26 +11,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back what tells followers only that the log is committed further, as long as nobody there is known to wait for it:
- * mostly the next entries take it along. Not for long, so that who listens there hears of entries in time, and never what a
- * follower answers to, or what the rules have sent for another reason.
+ * Delays messages that only advance a follower's commit index, unless a client is known to be waiting there: the next
+ * entries usually carry the update for free. The delay is short, so that listeners on the follower stay current.
+ * Messages that need a response, or that the core sent for another reason, are never delayed.
  *
- * <p>For the rules it is a message that takes longer, or that a later one has made needless. Owned by the node's loop.
+ * <p>To the Raft core, this looks like a slow message or one that a later message superseded. Runs on the node's loop.
  */
 final class CommitIndexCoalescer {
-    /** The longest that news is held back: about what a message and a sync take where that is slow. */
+    /** The longest delay: about one message and one fsync on slow hardware. */
     private static final long HOLD_NANOS = 2_000_000;
 
     private final EventLoop loop;
     private final Consumer<AppendRequest> send;
     private final Map<MemberId, Follower> followers = new TreeMap<>();
 
-    /** How many are held back. */
+    /** How many followers have a delayed message. */
     private int held;
 
     private boolean isScheduled;
 
-    /** What was sent to one follower last. */
+    /** The last message sent to one follower. */
     private static final class Follower {
         private long term;
         private long round;
@@ -45,9 +45,9 @@ final class CommitIndexCoalescer {
     }
 
     /**
-     * Whether a request is held back, to be sent later unless another one comes that says more.
+     * Returns true if the request is delayed. It is then sent later, unless a newer request supersedes it.
      *
-     * @param isAwaited whether somebody may wait for its news
+     * @param isAwaited whether a client may be waiting for this commit index
      */
     boolean holds(AppendRequest request, boolean isAwaited) {
         Follower follower = followers.computeIfAbsent(request.to(), id -> new Follower());
@@ -62,7 +62,7 @@ final class CommitIndexCoalescer {
         follower.term = request.term();
         follower.round = request.round();
         follower.lastIndex = request.lastIndex();
-        drop(follower); // this one says all of it
+        drop(follower); // the new request supersedes the delayed one
         return false;
     }
 
@@ -82,7 +82,7 @@ final class CommitIndexCoalescer {
         }
     }
 
-    /** One timer for all: to set one for each would cost more than it spares. */
+    /** Uses one timer for all followers: a timer per message would cost more than the delay saves. */
     private void schedule(long delayNanos) {
         if (!isScheduled) {
             isScheduled = true;
@@ -114,7 +114,7 @@ final class CommitIndexCoalescer {
         }
     }
 
-    /** Sends what is held back: somebody waits. */
+    /** Sends all delayed messages now, because a client is waiting. */
     void release() {
         if (held == 0) {
             return;
@@ -129,7 +129,7 @@ final class CommitIndexCoalescer {
         released.forEach(send);
     }
 
-    /** Nobody is sent anything any more. */
+    /** Drops all delayed messages. */
     void clear() {
         followers.clear();
         held = 0;

@@ -5,26 +5,27 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which process each of the other members is, by its incarnation. A data directory that is used twice, by itself or by a copy
- * of it, shows as two processes that are one member; both would vote, and acknowledge what the other doesn't have. The one that
- * answers at the member's address is the member. Which that is has to be asked for anew: what was there before may be gone.
+ * Tracks which process (incarnation) runs each other member, to detect a data directory that is in use twice, directly
+ * or as a copy. Two processes with one member id would both vote, and each would acknowledge entries that the other
+ * lacks. The process that responds at the member's address is the real member. Each conflict needs a new probe, because
+ * the earlier process may have ended.
  *
- * <p>Changed by the node's loop, asked by any thread.
+ * <p>The node's loop writes; any thread reads.
  */
 public final class IncarnationRegistry {
-    /** Who answered at a member's address, as long as the connection to it is open. */
+    /** The incarnation that responded at each member's address, while the connection to it is open. */
     private final Map<MemberId, Long> there = new ConcurrentHashMap<>();
 
-    /** Who came while another one was there, and whether that one is still there is being asked. */
+    /** Incarnations that connected while another one was known, pending a probe of the member's address. */
     private final Map<MemberId, Long> doubted = new ConcurrentHashMap<>();
 
-    /** Who came, and another one is still there. */
+    /** Incarnations confirmed as copies: another one still responds at the member's address. */
     private final Map<MemberId, Long> copies = new ConcurrentHashMap<>();
 
-    /** What a process that comes as a member is told. */
+    /** The response to a process that connects as a member. */
     public enum Answer {
         WELCOME,
-        /** Another process was there a moment ago. */
+        /** Another process ran this member a moment ago; retry after the probe. */
         ASK_AGAIN,
         COPY
     }
@@ -38,22 +39,22 @@ public final class IncarnationRegistry {
         return copy != null && copy == incarnation ? Answer.COPY : Answer.ASK_AGAIN;
     }
 
-    /** Whether another process than this one is known to be there. */
+    /** Whether a different incarnation is known to run this member. */
     public boolean isAnother(MemberId member, long incarnation) {
         Long known = there.get(member);
         return known != null && known != incarnation;
     }
 
     /**
-     * A process has come as this member; who is at its address has to be asked now.
+     * Records that a process connected as this member, so the member's address must be probed.
      *
-     * @return false if that is being asked, or known
+     * @return false if a probe is already running or the answer is known
      */
     boolean doubt(MemberId member, long incarnation) {
         return greet(member, incarnation) == Answer.ASK_AGAIN && doubted.putIfAbsent(member, incarnation) == null;
     }
 
-    /** This one has answered at the member's address, asked after whoever is doubted had come. */
+    /** Records the incarnation that responded to a connection opened after the doubted process had connected. */
     void found(MemberId member, long incarnation) {
         Long other = doubted.remove(member);
         if (other != null && other != incarnation) {
@@ -62,7 +63,7 @@ public final class IncarnationRegistry {
         there.put(member, incarnation);
     }
 
-    /** Nobody is known to be at the member's address. */
+    /** Records that no process is known at the member's address. */
     void gone(MemberId member) {
         there.remove(member);
         doubted.remove(member);

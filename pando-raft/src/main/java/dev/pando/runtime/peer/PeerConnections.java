@@ -20,29 +20,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * The connections to the other members. Each member connects to every other for its own requests; the answers come back
- * over the same connection, so that a member can answer a leader whose address it was not yet told. Where a member can't be
- * reached at its address, since it has moved, messages to it go over the connection that it has opened to here.
+ * The connections to the other members. Each member dials every other member for its own requests. Responses return
+ * over the same connection, so a member can respond to a leader whose address it does not know yet. If a member has
+ * moved and cannot be dialled, messages to it use the connection that it opened to this member.
  *
- * <p>Owned by the node's loop, but for what {@link IncarnationRegistry} says of other threads.
+ * <p>Runs on the node's loop; {@link IncarnationRegistry} is also read by other threads.
  */
 public final class PeerConnections {
     private final Wiring wiring;
     private final Map<MemberId, Link> links = new TreeMap<>();
 
-    /** The connections that others opened to here, the latest of each. */
+    /** The latest connection that each other member opened to this one. */
     private final Map<MemberId, Incoming> inbound = new TreeMap<>();
 
-    /** Those over which something was sent since the last {@link #flush}. */
-    private final List<Connection> gathered = new ArrayList<>();
+    /** The connections with packets buffered since the last {@link #flush}. */
+    private final List<Connection> buffered = new ArrayList<>();
 
-    private final IncarnationRegistry processes;
-    private final CommitIndexCoalescer news;
+    private final IncarnationRegistry incarnations;
+    private final CommitIndexCoalescer commitUpdates;
 
-    /** A connection that another member's process opened to here. */
+    /** A connection that another member's process opened to this one. */
     private record Incoming(Connection connection, long incarnation, int level) {}
 
-    /** What links need of their node. */
+    /** What the connections need from their node. */
     public interface Wiring {
         EventLoop loop();
 
@@ -50,43 +50,43 @@ public final class PeerConnections {
 
         long group();
 
-        /** Opens a connection to where a member should be; the handler's calls come on the loop. */
+        /** Dials the address where a member is expected. The handler runs on the loop. */
         Connection connect(MemberId member, String address, ConnectionHandler handler);
 
         void received(Connection connection, MemberId from, Packet packet);
 
-        /** Nothing sent to this member lately may have arrived. */
+        /** Reports that recent messages to this member may have been lost. */
         void unreachable(MemberId member);
 
         /** A connection to this member has opened. */
         void reachable(MemberId member);
 
-        /** The other end says that this process is a copy of a member that it knows to run elsewhere. */
+        /** Reports that a peer rejected this process as a copy of a member that runs elsewhere. */
         void isCopy(String detail);
 
-        /** The cluster's protocol level, committed or not: members that don't know it are sent nothing but answers. */
+        /** The cluster's protocol level, committed or not. Members that do not support it get only responses. */
         int level();
 
-        /** The one that is committed: members that don't know it are not let in. */
+        /** The committed protocol level. Members that do not support it may not connect. */
         int committedLevel();
 
-        /** Addresses at which some of the members may be by now, besides those that the cluster knows. */
+        /** Addresses to try for other members, besides those in the configuration. */
         List<String> hints();
 
-        /** What the member has to say. */
+        /** The member's logger. */
         MemberLogger log();
 
-        /** How long to wait before attempts to connect. */
+        /** Creates the back-off between connection attempts. */
         Backoff backoff();
     }
 
-    public PeerConnections(Wiring wiring, IncarnationRegistry processes) {
+    public PeerConnections(Wiring wiring, IncarnationRegistry incarnations) {
         this.wiring = wiring;
-        this.processes = processes;
-        this.news = new CommitIndexCoalescer(wiring.loop(), this::sendNow);
+        this.incarnations = incarnations;
+        this.commitUpdates = new CommitIndexCoalescer(wiring.loop(), this::sendNow);
     }
 
-    /** Links to these servers, and to no others. */
+    /** Keeps connections to exactly these servers. */
     public void connectTo(List<Server> wanted) {
         links.values().removeIf(link -> {
             boolean unwanted = wanted.stream().noneMatch(link::isTo);
@@ -104,16 +104,16 @@ public final class PeerConnections {
         }
     }
 
-    /** @param isCommitAwaited whether it may be that somebody else waits for what is committed now */
+    /** @param isCommitAwaited whether a client on another member may be waiting for the new commit index */
     public void send(Message message, boolean isCommitAwaited) {
-        if (!(message instanceof Message.AppendRequest request && news.holds(request, isCommitAwaited))) {
+        if (!(message instanceof Message.AppendRequest request && commitUpdates.holds(request, isCommitAwaited))) {
             sendNow(message);
         }
     }
 
-    /** Has others hear now of what is committed. */
+    /** Sends any delayed commit-index updates now. */
     public void tellCommitted() {
-        news.release();
+        commitUpdates.release();
     }
 
     private void sendNow(Message message) {
@@ -127,7 +127,8 @@ public final class PeerConnections {
         if (isAnswer(message) && sendBack(message.to(), packet)) {
             return;
         }
-        // Who was removed long ago and asks for votes can be told over its own connection only; and so who has moved.
+        // A member that has moved, or that was removed long ago and still requests votes, can be reached only over the
+        // connection that it opened.
         if (isOpen(message.to())) {
             send(message.to(), packet);
         } else if (knowsLevel(message.to())) {
@@ -135,13 +136,13 @@ public final class PeerConnections {
         }
     }
 
-    /** Whether a member that has connected to here may be sent entries, and asked for votes that would have it get some. */
+    /** Whether an inbound peer supports the protocol level, and so may receive entries and vote requests. */
     private boolean knowsLevel(MemberId member) {
         Incoming back = inbound.get(member);
         return back != null && back.level >= wiring.level();
     }
 
-    /** Answers over the connection that a request came from; drops the answer if that is closed. */
+    /** Responds over the connection that the request arrived on. Drops the response if that is closed. */
     public void answer(Connection connection, Packet packet) {
         gather(connection, packet);
     }
@@ -153,18 +154,18 @@ public final class PeerConnections {
     }
 
     private boolean gather(Connection connection, Packet packet) {
-        if (!gathered.contains(connection)) {
-            gathered.add(connection);
+        if (!buffered.contains(connection)) {
+            buffered.add(connection);
         }
         return connection.gather(wiring.group(), packet);
     }
 
-    /** Has everything go out that was sent. */
+    /** Flushes all buffered packets. */
     public void flush() {
-        for (int i = 0; i < gathered.size(); i++) {
-            gathered.get(i).flush();
+        for (int i = 0; i < buffered.size(); i++) {
+            buffered.get(i).flush();
         }
-        gathered.clear();
+        buffered.clear();
     }
 
     /** Sends over the connection that this member opened to the other. */
@@ -178,7 +179,7 @@ public final class PeerConnections {
         return isOpen(to) ? send(to, packet) : sendBack(to, packet);
     }
 
-    /** Sends to one of those that are connected; to which one is decided by {@code turn}. */
+    /** Sends to one connected member, chosen by {@code turn}. */
     public boolean sendToAnybody(int turn, Packet packet) {
         List<Link> open = links.values().stream().filter(link -> link.open).toList();
         return !open.isEmpty() && open.get(turn % open.size()).send(packet);
@@ -189,30 +190,33 @@ public final class PeerConnections {
         return link != null && link.open;
     }
 
-    /** How much a member is preferred as a leader, as itself says; 0 if it is not connected. */
+    /** Returns the leader priority that a member announced, or 0 if it is not connected. */
     public int priority(MemberId member) {
         Link link = links.get(member);
         return link != null && link.open ? link.priority : 0;
     }
 
-    /** The highest protocol level, of those known here, that a member has said that it knows; 0 if it is not connected. */
+    /** Returns the highest protocol level that both this member and the other support, or 0 if it is not connected. */
     int level(MemberId member) {
         Link link = links.get(member);
         Incoming back = inbound.get(member);
         int there = link != null && link.open ? link.level : 0;
-        return back == null ? there : Math.min(there, back.level); // of another process, perhaps, that came just now
+        return back == null ? there : Math.min(there, back.level); // the inbound connection may be a newer process's
     }
 
-    /** As a member itself says, which may know more than this one; 0 if it is not connected. For people: it may be of another process. */
+    /**
+     * Returns the protocol level that a member announced, which may exceed this member's, or 0 if it is not connected.
+     * For display only: the value may come from another process.
+     */
     public int saidLevel(MemberId member) {
         Incoming back = inbound.get(member);
         return back == null ? level(member) : back.level;
     }
 
     /**
-     * Somebody says that a server is at this address now. That may be wrong: it is looked for there as well.
+     * Records an unverified report that a server has moved. Its new address is tried in addition to the old one.
      *
-     * @return whether it is one of those that there are links to
+     * @return whether the server is one of this member's peers
      */
     public boolean heardOf(Server server) {
         Link link = links.get(server.id());
@@ -222,7 +226,7 @@ public final class PeerConnections {
         return link != null;
     }
 
-    /** Tells all that are connected but one. */
+    /** Sends to all connected members except one. */
     public void spread(Packet packet, MemberId except) {
         links.forEach((member, link) -> {
             if (!member.equals(except)) {
@@ -231,20 +235,21 @@ public final class PeerConnections {
         });
     }
 
-    /** Why others won't have this member, whose version or options don't fit theirs; empty if that is not so. */
+    /** Describes a peer's rejection of this member's version or options; empty if there is none. */
     public String refusal() {
         return links.values().stream()
                 .filter(link -> link.refusal != null)
-                .map(link -> " Member " + link.server.id().brief() + " at " + link.server.address() + " refuses it: "
+                .map(link -> " Member " + link.server.id().brief() + " at " + link.server.address() + " rejects this member: "
                         + link.refusal)
                 .findFirst()
                 .orElse("");
     }
 
     /**
-     * The cluster's protocol level may have been raised: whoever does not know it hears no more, and why when it connects anew.
+     * Closes the connections of members that do not support the cluster's protocol level, which may just have been
+     * raised. They learn the reason when they reconnect.
      *
-     * @param committed the level below which nobody has a say any more
+     * @param committed the level below which inbound connections are closed too
      */
     void closeBelow(int level, int committed) {
         links.values().forEach(link -> link.closeBelow(level));
@@ -257,16 +262,16 @@ public final class PeerConnections {
         });
     }
 
-    /** From a request of the rules to its answer, of late; -1 where not known. */
+    /** Returns the recent round-trip time of append requests to a member, or -1 if it is unknown. */
     public long roundTripMicros(MemberId member) {
         Link link = links.get(member);
         return link == null ? -1 : link.roundTrip.micros();
     }
 
-    /** @param level the highest protocol level that the other end knows */
+    /** @param level the highest protocol level that the peer supports */
     public void inboundOpened(MemberId from, long incarnation, int level, Connection connection) {
         if (level < wiring.committedLevel()) {
-            connection.close(); // the level was raised since it was welcomed
+            connection.close(); // the level was raised after the handshake
         } else {
             inbound.put(from, new Incoming(connection, incarnation, level));
             Link link = links.get(from);
@@ -283,10 +288,10 @@ public final class PeerConnections {
         }
     }
 
-    /** Another process says that it is this member: asks who is at its address, by connecting there again. */
+    /** Redials a member to learn which process is at its address, because another process claims to be it. */
     public void findOut(MemberId member, long incarnation) {
         Link link = links.get(member);
-        if (link != null && link.open && processes.doubt(member, incarnation)) {
+        if (link != null && link.open && incarnations.doubt(member, incarnation)) {
             link.reconnect();
         }
     }
@@ -295,16 +300,16 @@ public final class PeerConnections {
         new ArrayList<>(links.values()).forEach(Link::close);
         links.clear();
         inbound.clear();
-        news.clear();
+        commitUpdates.clear();
     }
 
     private static boolean isAnswer(Message message) {
         return message instanceof Message.AppendResponse || message instanceof Message.VoteResponse;
     }
 
-    /** The connection to one member, opened again whenever it is lost. */
+    /** The outbound connection to one member, reopened whenever it is lost. */
     private final class Link implements ConnectionHandler {
-        /** An attempt that has come about by then is worth more than another one. */
+        /** How long a running connection attempt may continue before a new one replaces it. */
         private static final long GRACE_NANOS = 500_000_000;
 
         private final Server server;
@@ -313,30 +318,30 @@ public final class PeerConnections {
         private boolean closed;
         private final Backoff backoff = wiring.backoff();
         private final RttEstimator roundTrip = new RttEstimator(wiring.loop());
-        private final LogThrottle reminder = new LogThrottle(wiring.loop());
+        private final LogThrottle throttle = new LogThrottle(wiring.loop());
 
-        /** How often it has tried to connect since it was open. */
+        /** Connection attempts since the connection was last open. */
         private int attempts;
 
-        /** The other end's. */
+        /** The peer's leader priority. */
         private int priority;
 
-        /** The highest that both ends know. */
+        /** The highest protocol level that both ends support. */
         private int level;
 
-        /** Where it was tried last. */
+        /** The address of the last attempt. */
         private String tried = "";
 
-        /** Where it may be by now, as somebody says; null if nobody does. */
+        /** The address that the peer has reportedly moved to; null if there is none. */
         private @Nullable String elsewhere;
 
-        /** Why the other end won't have this member before somebody changes a version or an option; null if that is not so. */
+        /** Why the peer rejects this member until a version or an option changes; null if it does not. */
         private @Nullable String refusal;
 
-        /** It was closed here, to be opened anew at once. */
+        /** Whether this member closed the connection in order to reopen it at once. */
         private boolean isReconnecting;
 
-        /** When it is tried again; null where it is open, or being tried. */
+        /** The timer of the next attempt; null while the connection is open or being opened. */
         private EventLoop.@Nullable Timer again;
 
         Link(Server server) {
@@ -347,7 +352,7 @@ public final class PeerConnections {
             return server.equals(other);
         }
 
-        /** At its address, and in between at one of those at which others may be by now. */
+        /** Dials the member, alternating between its known address and the hinted ones. */
         void connect() {
             again = null;
             if (!closed) {
@@ -365,7 +370,10 @@ public final class PeerConnections {
             elsewhere = address.equals(server.address()) ? null : address;
         }
 
-        /** The member has connected to here, so that it is worth trying now: whoever leads gets what others ask of it over this connection alone. */
+        /**
+         * Skips the back-off because the member has just connected to this one. A leader receives forwarded requests
+         * only over this outbound connection.
+         */
         void isThere() {
             if (open) {
                 return;
@@ -377,9 +385,9 @@ public final class PeerConnections {
                 connect();
                 return;
             }
-            Connection underWay = connection; // to another address, or sent when nothing came through
+            Connection attempt = connection; // may be dialling another address, or have begun during the outage
             wiring.loop().schedule(GRACE_NANOS, () -> {
-                if (!open && !closed && connection != null && connection.equals(underWay)) {
+                if (!open && !closed && connection != null && connection.equals(attempt)) {
                     reconnect();
                 }
             });
@@ -399,8 +407,8 @@ public final class PeerConnections {
             if (gather(connection, packet)) {
                 return true;
             }
-            // Lost, or its other end takes nothing: what was sent lately can't be relied on. Said once, not at each
-            // try.
+            // The connection is lost or the peer is not reading, so recent messages may be lost. Dropping the
+            // connection reports that once instead of on every send.
             drop(connection);
             return false;
         }
@@ -420,25 +428,27 @@ public final class PeerConnections {
         @Override
         public void opened(Connection opened, Verdict.Welcome welcome) {
             if (welcome.level() < wiring.level()) {
-                opened.close(); // the level was raised since it was greeted
+                opened.close(); // the level was raised during the handshake
                 return;
             }
             backoff.reset();
             roundTrip.lost();
-            reminder.reset();
+            throttle.reset();
             attempts = 0;
             open = !closed;
             if (open) {
                 refusal = null;
                 priority = welcome.priority();
                 level = welcome.level();
-                processes.found(server.id(), welcome.incarnation());
+                incarnations.found(server.id(), welcome.incarnation());
                 dropOthers(welcome.incarnation());
                 wiring.reachable(server.id());
             }
         }
 
-        /** Who is at its address is the member; another process came while nobody was. */
+        /**
+         * Closes an inbound connection from another incarnation: the process at the member's address is the real one.
+         */
         private void dropOthers(long incarnation) {
             Incoming other = inbound.get(server.id());
             if (other != null && other.incarnation != incarnation) {
@@ -470,25 +480,25 @@ public final class PeerConnections {
                 connect();
                 return;
             }
-            processes.gone(server.id());
+            incarnations.gone(server.id());
             if (reason.refusal() == Verdict.Code.COPY) {
                 wiring.isCopy(reason.detail());
                 return;
             }
-            refusal = isForUsers(reason) ? reason.detail() : null;
-            complain(reason);
+            refusal = needsOperator(reason) ? reason.detail() : null;
+            logFailure(reason);
             if (wasOpen) {
                 wiring.unreachable(server.id());
             }
             again = wiring.loop().schedule(backoff.nextDelayNanos(), this::connect);
         }
 
-        /** At first, and then ever more seldom, however often it is tried; that it is not at a hint says nothing. */
-        private void complain(CloseReason reason) {
-            if (tried.equals(server.address()) && reminder.isDue()) {
+        /** Logs a failed attempt, at growing intervals. Failures at hinted addresses are expected and not logged. */
+        private void logFailure(CloseReason reason) {
+            if (tried.equals(server.address()) && throttle.isDue()) {
                 wiring.log()
                         .say(
-                                isForUsers(reason) ? Level.WARN : Level.INFO,
+                                needsOperator(reason) ? Level.WARN : Level.INFO,
                                 null,
                                 "No connection to member {} at {}: {}",
                                 server.id().brief(),
@@ -497,22 +507,22 @@ public final class PeerConnections {
             }
         }
 
-        /** Whether it stays so until somebody changes a version or an option. */
-        private static boolean isForUsers(CloseReason reason) {
+        /** Whether the rejection lasts until an operator changes a version or an option. */
+        private static boolean needsOperator(CloseReason reason) {
             return reason.refusal() == Verdict.Code.LEVEL || reason.refusal() == Verdict.Code.OPTIONS;
         }
 
         void close() {
             closed = true;
             open = false;
-            processes.gone(server.id());
+            incarnations.gone(server.id());
             if (connection != null) {
                 connection.close();
             }
         }
     }
 
-    /** A handler whose calls are moved to a loop. */
+    /** Wraps a handler so that its methods run on a loop. */
     public static ConnectionHandler on(EventLoop loop, ConnectionHandler handler) {
         return new ConnectionHandler() {
             @Override
@@ -532,7 +542,7 @@ public final class PeerConnections {
         };
     }
 
-    /** Roughly how much memory a packet holds. */
+    /** Estimates the memory that a packet holds, in bytes. */
     public static long weight(Packet packet) {
         long bytes = 256;
         if (packet instanceof Packet.Append append) {

@@ -28,11 +28,11 @@ public final class PeerDialer {
     }
 
     /**
-     * What this member says when it connects. Only as a member it insists on its cluster's protocol level: who merely asks to be let in
-     * may be sent on by an older one too.
+     * Builds this member's handshake. Only an admitted member requires the cluster's protocol level; a joiner may also
+     * be redirected by an older member.
      *
-     * @param sender itself; null if it is not known to belong to the cluster, but has to agree with the others on its options
-     * @param expected who should be there; null if that does not matter
+     * @param sender this member; null if it is not known to belong to the cluster yet, but must match its options
+     * @param expected the member expected at the address; null for any
      */
     public Hello hello(@Nullable MemberId sender, @Nullable MemberId expected) {
         return new Hello(
@@ -46,7 +46,7 @@ public final class PeerDialer {
                 parts.incarnation());
     }
 
-    /** Asks whether this member is at an address; the answer comes on this loop. */
+    /** Checks whether the server's process is at its address. The result arrives on the node's loop. */
     public void probe(Server server, Consumer<AddressProbe.Answer> then) {
         new AddressProbe(
                 node.loop(),

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The cluster's protocol level, as this member knows it (D15). Has it raised, where this member leads, once all others know a higher
- * one; has nothing more to do with those that don't know it. Owned by the node's loop, but for what says otherwise.
+ * Tracks the cluster's protocol level. On the leader, it raises the level once all members support a higher one. It
+ * disconnects members that do not support the current level. Runs on the node's loop, except where a method says
+ * otherwise.
  */
 public final class ProtocolLevelManager {
     private final NodeContext node;
@@ -20,7 +21,7 @@ public final class ProtocolLevelManager {
     private volatile int now;
     private volatile int committed;
 
-    /** @param highest that this member knows, or is held back to */
+    /** @param highest the highest level that this member supports or is held at */
     public ProtocolLevelManager(NodeContext node, PeerConnections links, int highest) {
         this.node = node;
         this.links = links;
@@ -29,31 +30,32 @@ public final class ProtocolLevelManager {
         this.committed = node.core().committedConfiguration().configuration().level();
     }
 
-    /** By the configuration in effect. Any thread; another one than the loop's may hear of it late. */
+    /** The level of the configuration in effect. Any thread; other threads may see a change late. */
     public int now() {
         return now;
     }
 
     /**
-     * By the last configuration that is known to be committed: there is no way back to versions that don't know it. A higher one in
-     * effect may yet be cut, by a leader that does not know it either: so that one has to be let in. Any thread, as {@link #now}.
+     * The level of the last committed configuration, from which there is no rollback. A higher, uncommitted level may
+     * still be truncated by a leader that does not support it, so such a leader must be allowed to connect. Any thread,
+     * like {@link #now}.
      */
     public int committed() {
         return committed;
     }
 
-    /** The highest that this member knows, or is held back to. Any thread. */
+    /** The highest level that this member supports or is held at. Any thread. */
     public int highest() {
         return highest;
     }
 
-    /** Another configuration is in effect, or committed; nothing has been sent since. */
+    /** Called when a configuration takes effect or commits, before any further message is sent. */
     public void configured() {
         now = node.configuration().level();
         committed = node.core().committedConfiguration().configuration().level();
-        if (now > highest) { // no member is let in, nor sent anything, that doesn't know the level
+        if (now > highest) { // unexpected: peers neither admit nor send to a member below the level
             node.fail(new InvalidDataException("The cluster is at protocol level " + now
-                    + ", and this member knows level " + highest + " at most: run a newer version of Pando."));
+                    + ", but this member supports only level " + highest + ". Run a newer version of Pando."));
         } else {
             links.closeBelow(now, committed);
         }
@@ -75,7 +77,7 @@ public final class ProtocolLevelManager {
         if (common > now) {
             int next = common;
             node.ask(id -> new Event.RaiseLevel(id, next, others), outcome -> {
-                // Whatever stands against it now is looked at again with the next tick.
+                // If the core rejects the change, the next tick retries it.
             });
         }
     }

@@ -3,27 +3,27 @@ package dev.pando.runtime.peer;
 import dev.pando.internal.EventLoop;
 
 /**
- * How long another member takes to answer requests of the rules: measured of one at a time, and smoothed as TCP does it, by an
- * eighth of each new one. Owned by the node's loop.
+ * Estimates the round-trip time of append requests to one member. It times one request at a time and smooths like TCP,
+ * giving each new sample a weight of 1/8. Runs on the node's loop.
  */
 final class RttEstimator {
     private static final long NONE = -1;
 
     private final EventLoop node;
 
-    /** What the answer that is waited for says at least: up to where the request goes. */
+    /** The last index of the timed request, which its response must acknowledge. */
     private long awaitedIndex = NONE;
 
     private long askedNanos;
 
-    /** Not known before the first answer. */
+    /** The estimate; unknown before the first response. */
     private long nanos = NONE;
 
     RttEstimator(EventLoop node) {
         this.node = node;
     }
 
-    /** @param lastIndex up to where the request goes */
+    /** @param lastIndex the request's last index */
     void asked(long lastIndex) {
         if (awaitedIndex == NONE) {
             awaitedIndex = lastIndex;
@@ -31,7 +31,7 @@ final class RttEstimator {
         }
     }
 
-    /** @param index up to where the logs agree */
+    /** @param index the match index in the response */
     void answered(boolean success, long index) {
         if (awaitedIndex == NONE || (success && index < awaitedIndex)) {
             return;
@@ -43,12 +43,12 @@ final class RttEstimator {
         }
     }
 
-    /** What was asked may never be answered. */
+    /** Abandons the timed request, which may never get a response. */
     void lost() {
         awaitedIndex = NONE;
     }
 
-    /** -1 where not known. */
+    /** Returns the estimate, or -1 if it is unknown. */
     long micros() {
         return nanos == NONE ? -1 : nanos / 1_000;
     }

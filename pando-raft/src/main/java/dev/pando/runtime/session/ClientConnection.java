@@ -10,19 +10,20 @@ import java.util.Map;
 import java.util.function.ObjLongConsumer;
 
 /**
- * A client's connection, as the rest of the node sees it. A client knows its session by a number that it has drawn at random, and tells nobody
- * but members. In the log, which others read, the session has a digest of that number for its id: so nobody can append in it who has seen it
- * there, nor in a member's, whose id is no digest of anything.
+ * Wraps a client's connection and translates its session ids. A client identifies its session by a secret random
+ * number, which it sends only to members. The log, which other clients can read, holds a digest of that number. So
+ * reading the log does not let a client append in another client's session, nor in a member's session, whose id is not
+ * a digest.
  *
- * <p>What the client says is translated by {@link #heard}, what it is told by this connection. Owned by the node's loop, but for what has
- * nothing to do with sessions.
+ * <p>{@link #heard} translates incoming packets; sending translates outgoing ones. Runs on the node's loop, except for
+ * packets that have no session.
  */
 public final class ClientConnection implements Connection {
     private final Connection connection;
     private final ObjLongConsumer<Connection> forgotten;
     private final MessageDigest digest = sha256();
 
-    /** The client's numbers, by the ids in the log: of the sessions that were used last. */
+    /** Maps log ids to the client's numbers, for the most recently used sessions. */
     private final Map<Long, Long> numbers = new LinkedHashMap<>(4, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
@@ -36,7 +37,7 @@ public final class ClientConnection implements Connection {
         }
     };
 
-    /** @param forgotten hears of sessions, by their ids in the log, that the client has not used for so long that it is told nothing more of them */
+    /** @param forgotten receives the log id of each session that is evicted from this connection's map */
     public ClientConnection(Connection connection, ObjLongConsumer<Connection> forgotten) {
         this.connection = connection;
         this.forgotten = forgotten;
@@ -50,14 +51,14 @@ public final class ClientConnection implements Connection {
         }
     }
 
-    /** The id in the log of the session that a client knows by this number. */
+    /** Returns the log id of the session that the client knows by this number. */
     public long idOf(long number) {
         byte[] bytes =
                 digest.digest(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
         return ByteBuffer.wrap(bytes).getLong();
     }
 
-    /** What the client has said, with the ids that the log has. */
+    /** Translates a packet from the client to log ids. */
     public Packet heard(Packet packet) {
         if (packet instanceof Packet.Append append) {
             return new Packet.Append(
@@ -80,7 +81,7 @@ public final class ClientConnection implements Connection {
         return id;
     }
 
-    /** What the client is told, with its own numbers. */
+    /** Translates a packet for the client to the client's numbers. */
     private Packet told(Packet packet) {
         if (packet instanceof Packet.Appended run) {
             return new Packet.Appended(
@@ -96,7 +97,7 @@ public final class ClientConnection implements Connection {
         return packet;
     }
 
-    /** 0, which is no session, if the client has used so many others since that it can't wait for anything in this one. */
+    /** Returns 0 (no session) for an evicted id: the client has used too many others to be waiting on this one. */
     private long numberOf(long id) {
         return numbers.getOrDefault(id, 0L);
     }

@@ -8,19 +8,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a command: a result, or why the machine has refused it.
+ * The outcome of a command: its result, or the state machine's reason for rejecting it.
  *
- * @param value null if it was refused
- * @param rejection null if it was not
+ * @param value null if the command was rejected
+ * @param rejection null if the command succeeded
  */
 public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection) {
     private static final byte RESULT = 0;
     private static final byte REJECTED = 1;
 
-    /** Many machines have nothing to say. */
+    /** The shared encoding of an empty result, which is common. */
     private static final byte[] NOTHING = {RESULT};
 
-    /** As it is kept for whoever asks again. */
+    /** Encodes the outcome for the cache that answers retries. */
     public byte[] encode(Codec<R> codec) {
         R result = value;
         byte[] content = result == null ? String.valueOf(rejection).getBytes(UTF_8) : codec.encode(result);
@@ -33,10 +33,10 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection) {
         return encoded;
     }
 
-    /** @throws IllegalArgumentException if it is none, or the codec says so */
+    /** @throws IllegalArgumentException if the bytes are not an encoded outcome, or the codec rejects them */
     public static <R> CommandOutcome<R> decode(byte[] encoded, Codec<R> codec) {
         if (encoded.length == 0 || (encoded[0] != RESULT && encoded[0] != REJECTED)) {
-            throw new IllegalArgumentException("That is no outcome of a command.");
+            throw new IllegalArgumentException("The bytes are not an encoded command outcome.");
         }
         byte[] content = Arrays.copyOfRange(encoded, 1, encoded.length);
         return encoded[0] == RESULT
@@ -45,9 +45,9 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection) {
     }
 
     /**
-     * The result.
+     * Returns the result.
      *
-     * @throws CommandRejectedException if it was refused
+     * @throws CommandRejectedException if the command was rejected
      */
     public R get() {
         R result = value;

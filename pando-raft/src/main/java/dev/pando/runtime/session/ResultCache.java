@@ -10,37 +10,37 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of the latest commands of each session, for whoever sends one again (§6.3). Part of the machines' snapshot. Bounded:
- * of each session the latest {@link Session#WINDOW}, no more than {@link #MAX_SESSION_BYTES} of them, and all together no more
- * than {@link #MAX_BYTES}; the oldest go first. Not thread-safe.
+ * Keeps the results of each session's latest commands, to answer retries (§6.3). It is part of the state machines'
+ * snapshot. It holds at most {@link Session#WINDOW} results and {@link #MAX_SESSION_BYTES} per session, and {@link
+ * #MAX_BYTES} in total; the oldest are evicted first. Not thread-safe.
  */
 public final class ResultCache {
     static final long MAX_SESSION_BYTES = 1 << 20;
     static final long MAX_BYTES = 64 << 20;
 
-    /** What a result holds besides its bytes, roughly. */
+    /** The approximate memory that a result takes besides its bytes. */
     private static final int OVERHEAD_BYTES = 128;
 
-    /** Where all together are too many, this part of what they may be goes at once. */
+    /** When the cache is full, one eviction frees 1/16 of its capacity. */
     private static final int DROPPED_AT_ONCE = 16;
 
-    // Looked up, and searched for one extreme; never walked in an order that matters.
+    // The iteration order of this map never affects a result.
     private final LongMap<Window> sessions = new LongMap<>();
     private long bytes;
 
-    /** How many there have been: their order, which is that of the log. */
+    /** How many results were ever added. Gives each result its position in log order. */
     private long added;
 
-    /** One of them. */
+    /** One cached result. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Result(long session, long sequence, byte[] encoded) {}
 
-    /** The results of numbers of a session that follow one another: a ring, whose length is a power of two. */
+    /** The results of consecutive sequence numbers of one session, in a ring whose length is a power of two. */
     private static final class Window {
         private static final int LEAST = 16;
         private static final int SPARSE = 4;
 
-        /** Where there was one: an outcome has a byte at least. */
+        /** Marks an evicted slot. A real outcome has at least one byte. */
         private static final byte[] NOTHING = {};
 
         private byte[][] encoded = new byte[LEAST][];
@@ -77,7 +77,7 @@ public final class ResultCache {
             }
         }
 
-        /** Many results are the same: to write a reference, be it the one that is there, costs the collector something. */
+        /** Skips rewriting an identical reference, which is common and would still cost a GC write barrier. */
         private void put(long sequence, byte[] result, long order) {
             int place = place(sequence);
             if (encoded[place] != result) {
@@ -94,7 +94,7 @@ public final class ResultCache {
             return encoded[place(sequence)];
         }
 
-        /** Of as many as there may be, the first gives its place to the next. How many bytes are held no more. */
+        /** Replaces the oldest result of a full window with the next one. Returns the bytes freed. */
         private long replaceFirst(byte[] result, long order) {
             long weight = weight(at(first));
             put(first + count, result, order);
@@ -103,7 +103,7 @@ public final class ResultCache {
             return weight;
         }
 
-        /** How many bytes are held no more. */
+        /** Evicts the oldest result. Returns the bytes freed. */
         private long dropFirst() {
             long weight = weight(at(first));
             encoded[place(first)] = NOTHING;
@@ -129,7 +129,7 @@ public final class ResultCache {
         }
     }
 
-    /** The next command of a session had this result. */
+    /** Adds the result of a session's next command. */
     public void add(long session, long sequence, byte[] encoded) {
         Window window = sessions.get(session);
         if (window == null || !window.isFollowedBy(sequence)) {
@@ -154,7 +154,7 @@ public final class ResultCache {
         }
     }
 
-    /** Some at once, so that sessions are not searched for each. */
+    /** Evicts a batch of the oldest results, so that the sessions are not searched for each one. */
     private void dropOldest() {
         PriorityQueue<Window> byAge = byAge();
         while (bytes > MAX_BYTES - MAX_BYTES / DROPPED_AT_ONCE) {
@@ -174,7 +174,7 @@ public final class ResultCache {
         return byAge;
     }
 
-    /** Drops all of a session. */
+    /** Evicts all results of a session. */
     public void forget(long session) {
         Window window = sessions.remove(session);
         if (window != null) {
@@ -186,13 +186,13 @@ public final class ResultCache {
         return (long) encoded.length + OVERHEAD_BYTES;
     }
 
-    /** Null if it is not known (any more). */
+    /** Returns the encoded outcome, or null if it is not cached. */
     public byte @Nullable [] find(long session, long sequence) {
         Window window = sessions.get(session);
         return window != null && window.has(sequence) ? window.at(sequence) : null;
     }
 
-    /** Drops what belongs to sessions that are gone. */
+    /** Evicts the results of sessions that are no longer open. */
     public void retain(LongPredicate isOpen) {
         sessions.removeIf(window -> {
             boolean isGone = !isOpen.test(window.session);
@@ -207,7 +207,7 @@ public final class ResultCache {
         return bytes;
     }
 
-    /** How many results are held, be it that they are not to be found any more. */
+    /** How many results are still referenced, including any that can no longer be looked up. */
     int held() {
         return sessions.values().stream()
                 .mapToInt(window -> (int) Arrays.stream(window.encoded)
@@ -216,7 +216,7 @@ public final class ResultCache {
                 .sum();
     }
 
-    /** All of them, in the order of the log. */
+    /** Returns all results in log order. */
     public List<Result> all() {
         List<Result> all = new ArrayList<>();
         PriorityQueue<Cursor> cursors = new PriorityQueue<>(Comparator.comparingLong(Cursor::order));
@@ -230,7 +230,7 @@ public final class ResultCache {
         return all;
     }
 
-    /** A place in a window that is gone through. */
+    /** A position while iterating over a window. */
     private static final class Cursor {
         private final Window window;
         private long sequence;

@@ -6,20 +6,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of one session at one place in the log (§6.3). Its sequence numbers stand in the log in order, without
+ * The state of one session at one position in the log (§6.3). Its sequence numbers appear in the log in order, without
  * gaps, each once.
  */
 public final class Session {
-    /** For how many of its latest sequence numbers a session remembers the index. */
+    /** For how many of its latest sequence numbers a session remembers the log index. */
     public static final int WINDOW = 1024;
 
     private final long id;
     private final @Nullable MemberId owner;
 
-    /** How much replicated time may pass after its latest entry before it expires; says nothing where there is an owner. */
+    /** How much replicated time may pass after its latest entry before it expires. Unused if there is an owner. */
     private final long ttlMs;
 
-    /** The index of the entry that opened it: with the id it says which session this is, forever. */
+    /** The index of the entry that opened the session. Together with the id, it identifies the session permanently. */
     private final long openedIndex;
 
     /** The last sequence number in the log; 0 before the first. Only grows. */
@@ -28,26 +28,26 @@ public final class Session {
     /** The index of its latest entry. Only grows. */
     private long lastIndex;
 
-    /** Replicated time of its latest entry. Never falls. */
+    /** The replicated time of its latest entry. Never decreases. */
     private long lastTimeMs;
 
-    /** Where the latest {@link #WINDOW} sequence numbers stand, in order. The last one grows in place. */
+    /** The log positions of the latest {@link #WINDOW} sequence numbers, in order. The last one grows in place. */
     private final ArrayDeque<Stretch> stretches = new ArrayDeque<>();
 
     /**
-     * Sequence numbers next to each other in the log.
+     * Consecutive sequence numbers at consecutive log indexes.
      *
-     * @param firstSequence of the run
-     * @param count how many
-     * @param firstIndex where the first of them stands
-     * @param term of all of them
+     * @param firstSequence the first sequence number
+     * @param count the number of entries
+     * @param firstIndex the log index of the first entry
+     * @param term the term of all entries
      */
     public record Run(long firstSequence, int count, long firstIndex, long term) {
         public long lastSequence() {
             return firstSequence + count - 1;
         }
 
-        /** This run, up to and including a sequence number, from another on. */
+        /** Returns the part of this run between two sequence numbers, inclusive. */
         Run part(long from, long to) {
             long first = Math.max(from, firstSequence);
             long last = Math.min(to, lastSequence());
@@ -77,7 +77,7 @@ public final class Session {
             return firstSequence + count - 1;
         }
 
-        /** By how many of these it is longer now: they have to follow it. */
+        /** Extends the run if the new entries directly follow it. Returns how many of them it took. */
         private int grow(int more, long index, long termThere) {
             boolean follows = term == termThere && firstIndex + count == index;
             int taken = follows ? Math.max(0, Math.min(more, WINDOW - count)) : 0;
@@ -106,7 +106,7 @@ public final class Session {
         original.stretches.forEach(stretch -> stretches.add(new Stretch(stretch.toRun())));
     }
 
-    /** As it was written into a snapshot. */
+    /** Restores a session from a snapshot. */
     public Session(
             long id,
             @Nullable MemberId owner,
@@ -138,7 +138,7 @@ public final class Session {
         return id;
     }
 
-    /** The member whose own callers it serves; null for a client's. */
+    /** The member whose local callers use this session; null for a client's session. */
     public @Nullable MemberId owner() {
         return owner;
     }
@@ -163,23 +163,26 @@ public final class Session {
         return lastTimeMs;
     }
 
-    /** From this replicated time on it is expired, unless something of it is appended before. */
+    /** The replicated time at which the session expires unless it gets another entry first. */
     long expiresMs() {
         return owner != null ? Long.MAX_VALUE : lastTimeMs + ttlMs;
     }
 
-    /** It was used once more: an entry of it stands at this index. */
+    /** Renews the session with an entry at this index. */
     public void renew(long index, long timeMs) {
         lastIndex = index;
         lastTimeMs = timeMs;
     }
 
-    /** These stand in the log now: {@code run.firstSequence} is {@link #lastSequence} plus one. */
+    /** Records appended entries. {@code run.firstSequence} must be {@link #lastSequence} plus one. */
     public void append(Run run, long timeMs) {
         append(run.firstSequence(), run.count(), run.firstIndex(), run.term(), timeMs);
     }
 
-    /** As {@link #append(Run, long)}, without an object for it. What is remembered is the same whether entries come together or one by one. */
+    /**
+     * Like {@link #append(Run, long)}, without allocating a run. The resulting state does not depend on how the entries
+     * were batched.
+     */
     void append(long firstSequence, int count, long firstIndex, long term, long timeMs) {
         if (firstSequence != lastSequence + 1) {
             throw new IllegalStateException("Session %x has sequence number %d at index %d after %d: the log breaks the"
@@ -200,7 +203,7 @@ public final class Session {
         }
     }
 
-    /** Where these sequence numbers stand, as far as it is remembered, in order. */
+    /** Returns the remembered log positions of these sequence numbers, in order. */
     public Iterable<Run> find(long fromSequence, long toSequence) {
         ArrayDeque<Run> found = new ArrayDeque<>();
         for (Stretch stretch : stretches) {

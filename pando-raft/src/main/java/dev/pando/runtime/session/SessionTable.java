@@ -13,39 +13,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All sessions at one place in the log (§6.3): a function of the entries up to there, and of nothing else, so that
- * every member has the same. Bounded: of clients' sessions, the {@link #MAX_CLIENT_SESSIONS} that were used last; of
- * members' sessions, one for each member of the configuration. A client's session of which the log had no entry for as
- * long as its client said when it opened it expires, by replicated time: an entry's time expires what was not used for
- * so long, after the entry itself, if it is of a session, has counted.
+ * All sessions at one position in the log (§6.3). The table depends only on the entries up to there, so every member
+ * has the same one. It holds the {@link #MAX_CLIENT_SESSIONS} most recently used client sessions, and one session per
+ * member of the configuration. A client session expires when it has had no entry for its time to live, in replicated
+ * time. An entry first renews its own session, and then its time expires the others.
  *
- * <p>A leader appends an entry of a session only if this table, at the end of its log, says that its number is next.
- * Each log is a prefix that some leader extended by this rule, so that in every log a session's numbers follow one
- * another: each takes effect once, by construction, and a repeat never reaches the log.
+ * <p>A leader appends a session's entry only if the table at the end of its log says that the entry's sequence number
+ * is next. Every log is a prefix that some leader extended by this rule, so sequence numbers are consecutive in every
+ * log: each takes effect once, and a duplicate never reaches the log.
  *
- * <p>A leader need not expire its table with each entry: {@link #expire} at one time and then at a later one comes to
- * the same as at the later one alone, as long as no session is used in between. It is enough that it does so with the
- * time of the last entry in its log each time before it uses the table.
+ * <p>A leader need not expire sessions with each entry. Calling {@link #expire} at two times equals calling it at the
+ * later one, provided that no session is used in between. So the leader only has to expire with the time of its last
+ * entry before each use of the table.
  */
 public final class SessionTable {
     static final int MAX_CLIENT_SESSIONS = 4096;
 
-    /** The bounds of what a client may ask for, as replicated time without an entry of its session. */
+    /** The bounds of the time to live that a client may request, in replicated time. */
     static final long MIN_CLIENT_TTL_MS = 1_000;
 
     static final long MAX_CLIENT_TTL_MS = 24 * 60 * 60 * 1_000;
 
-    // Looked up, and searched for one extreme; never walked in an order that matters.
+    // The iteration order of this map never affects a result.
     private final LongMap<Session> sessions = new LongMap<>();
     private int clientSessions;
 
-    /** No session expires before this replicated time, and perhaps none at it: then there is nothing to look for. */
+    /** A lower bound on the next expiry, in replicated time. Before it, no search is needed. */
     private long nothingExpiresBeforeMs = Long.MAX_VALUE;
 
     /**
-     * What opens a session.
+     * Builds the entry that opens a session.
      *
-     * @param ttlMs what the client asks for: it is kept within bounds, here, so that members agree on it whatever theirs are
+     * @param ttlMs the requested time to live; clamped here, before it is logged, so that members agree on it even if
+     *     their bounds differ
      */
     public static Proposal opening(long session, @Nullable MemberId owner, long ttlMs) {
         ByteBuffer payload = ByteBuffer.allocate(owner == null ? Long.BYTES : 2 * Long.BYTES);
@@ -57,19 +57,19 @@ public final class SessionTable {
         return new Proposal(EntryKind.SESSION, session, 0, 0, payload.array());
     }
 
-    /** What keeps a session whose client has nothing to append. */
+    /** Builds the entry that keeps an idle client's session alive. */
     public static Proposal renewal(long session) {
         return new Proposal(EntryKind.NOOP, session, 0, 0, new byte[0]);
     }
 
-    /** As it was written into a snapshot. */
+    /** Restores a table from a snapshot. */
     public static SessionTable of(List<Session> sessions) {
         SessionTable table = new SessionTable();
         table.become(sessions);
         return table;
     }
 
-    /** This table is another one from now on. */
+    /** Replaces this table's contents with a copy of the other's. */
     public void become(SessionTable other) {
         become(other.copy().sorted());
     }
@@ -83,7 +83,7 @@ public final class SessionTable {
         }
     }
 
-    /** All of them, by their ids. */
+    /** Returns all sessions, sorted by id. */
     public List<Session> sorted() {
         return sessions.values().stream()
                 .sorted(Comparator.comparingLong(Session::id))
@@ -112,7 +112,7 @@ public final class SessionTable {
         return sessions.size();
     }
 
-    /** The next entries of the log. */
+    /** Applies the next entries of the log. */
     public void apply(EntryRun run) {
         LogEntry entry = run.first();
         long timeMs = entry.timeMs();
@@ -133,20 +133,20 @@ public final class SessionTable {
         expire(timeMs);
     }
 
-    /** The session of an entry: it is there as long as only earlier entries have had it expire. */
+    /** Returns an entry's session, which must exist: the leader checked it against all earlier expiries. */
     private Session used(LogEntry entry) {
         Session session = sessions.get(entry.session());
         if (session == null) {
-            throw new IllegalStateException("Index %d belongs to session %x, which is not open: the log breaks a rule."
+            throw new IllegalStateException("Index %d belongs to session %x, which is not open: the log violates an invariant."
                     .formatted(entry.index(), entry.session()));
         }
         return session;
     }
 
     /**
-     * A session is opened at this index. Those expire before that which do by then: none gives way to it that need not.
+     * Opens a session at this index. Expired sessions are removed first, so no live session is evicted needlessly.
      *
-     * @param payload of {@link #opening}
+     * @param payload the payload built by {@link #opening}
      */
     public void open(long id, byte[] payload, long index, long timeMs) {
         expire(timeMs);
@@ -158,7 +158,7 @@ public final class SessionTable {
                             .formatted(id, index));
         }
         if (owner != null) {
-            // A member that starts anew has forgotten what its earlier session had under way.
+            // A restarted member has forgotten the appends that its earlier session had in flight.
             sessions.removeIf(s -> owner.equals(s.owner()));
         } else if (clientSessions == MAX_CLIENT_SESSIONS) {
             evictOldestClient();
@@ -166,7 +166,7 @@ public final class SessionTable {
         put(new Session(id, owner, owner == null ? in.getLong() : 0, index, timeMs));
     }
 
-    /** By this replicated time, clients' sessions that were not used for too long are gone. */
+    /** Removes the client sessions that have expired by this replicated time. */
     public void expire(long timeMs) {
         if (timeMs < nothingExpiresBeforeMs) {
             return;
@@ -183,7 +183,7 @@ public final class SessionTable {
         });
     }
 
-    /** Members' sessions live as long as their membership. */
+    /** Removes the sessions of members that are no longer in the configuration. */
     public void retainOwners(Configuration configuration) {
         sessions.removeIf(s -> {
             MemberId owner = s.owner();

@@ -50,7 +50,7 @@ final class MemberLinesTest {
         gone.crash();
         cluster.runFor(120 * MINUTE_MS);
         List<String> said = lines.take();
-        assertThat(said).filteredOn(line -> line.contains("does not answer")).hasSize(1);
+        assertThat(said).filteredOn(line -> line.contains("is not responding")).hasSize(1);
         assertThat(said)
                 .filteredOn(line -> line.contains("No connection to member"))
                 .hasSize(2 * 7);
