@@ -1,4 +1,4 @@
-# The pando program as an image, of what `mvn verify` has built:
+# Container image of the pando CLI. Run `mvn verify` first, then:
 #   docker build --file deploy/image/Dockerfile --tag pando:0.1.0 .
 FROM eclipse-temurin:17-jre
 

@@ -1,5 +1,5 @@
-# Founds the cluster, once, on the volume of the first pod, pando-0, which goes on with it. Apply it before pando.yaml, and leave the job
-# where it is: it is what keeps the cluster from being founded again.
+# Bootstraps the cluster on the volume of the first pod, pando-0. Apply this file before pando.yaml. Keep the finished
+# job: while it exists, applying this file again does nothing.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

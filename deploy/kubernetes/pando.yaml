@@ -1,13 +1,13 @@
-# Three members of one cluster (docs/deployment.md). They enter the cluster that found.yaml founds, and never found one.
+# A three-member cluster (docs/operations/deployment.md). Apply found.yaml first: these pods never bootstrap a cluster.
 apiVersion: v1
 kind: Service
 metadata:
   name: pando
   labels: {app.kubernetes.io/name: pando}
 spec:
-  # Each member has a name of its own, pando-0.pando and so on, which stays when it moves.
+  # Gives each member a stable DNS name, such as pando-0.pando.
   clusterIP: None
-  # Members find each other before they are ready: they become ready by that.
+  # Members must reach each other before they can become ready.
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: pando}
   ports:
@@ -24,7 +24,7 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: pando}
 ---
-# Whoever reaches a member's own port can do anything: only members do, and pods that are labelled as clients. HTTP has a token.
+# The Raft port is unauthenticated, so only members and labelled client pods may reach it. HTTP requires a token.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -53,7 +53,7 @@ metadata:
 spec:
   serviceName: pando
   replicas: 3
-  # All at once: after all have stopped, none is ready before a majority runs.
+  # Start all pods together: after a full stop, none becomes ready until a majority is running.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: pando}
@@ -93,7 +93,7 @@ spec:
           ports:
             - {name: raft, containerPort: 10240}
             - {name: http, containerPort: 8080}
-          # There is nothing to ask while a new member catches up: it is left alone for as long as that may take.
+          # A new member serves no HTTP until it has caught up. Allow 30 minutes for that.
           startupProbe:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 5
@@ -103,7 +103,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Ready is who could commit now: a rolling update waits for that, from pod to pod.
+          # Ready means able to commit. A rolling update waits for that before it moves to the next pod.
           readinessProbe:
             httpGet: {path: /health/ready, port: http}
             periodSeconds: 5
@@ -122,7 +122,7 @@ spec:
       volumes:
         - {name: http, secret: {secretName: pando-http}}
         - {name: tmp, emptyDir: {}}
-  # Kept when a pod goes: it may come back.
+  # Keep the volume of a deleted pod, so that its member can resume.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   volumeClaimTemplates:
     - metadata:

@@ -131,7 +131,7 @@ final class PandoMetricsTest {
             awaitVoters(member, 2);
             registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
         }
-        List<String> documented = Files.readString(Path.of("..", "docs", "observability.md"))
+        List<String> documented = Files.readString(Path.of("..", "docs", "operations", "monitoring.md"))
                 .lines()
                 .filter(line -> line.startsWith("| `pando."))
                 .map(line -> line.substring(0, line.lastIndexOf('|', line.length() - 2))
