@@ -13,7 +13,7 @@
   <artifactId>pando-doc-tests</artifactId>
 
   <name>Pando documentation</name>
-  <description>Checks what the documentation says, writes its references from the code, and makes a site of it. Not published.</description>
+  <description>Tests the documentation and generates its reference pages. Not published.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -49,12 +49,12 @@
 
   <build>
     <plugins>
-      <!-- For dev/doc-tests/site, which runs what was built. -->
+      <!-- Writes the class path for the script dev/doc-tests/references. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>what-the-site-needs</id>
+            <id>references-classpath</id>
             <phase>package</phase>
             <goals>
               <goal>build-classpath</goal>
@@ -69,7 +69,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Snippets that don't say where a member's data goes have it in pando-data under here. -->
+          <!-- Snippets that set no data directory create pando-data here. -->
           <workingDirectory>${project.build.directory}</workingDirectory>
           <systemPropertyVariables>
             <pando.root>${project.basedir}/../..</pando.root>

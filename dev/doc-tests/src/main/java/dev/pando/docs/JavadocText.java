@@ -27,11 +27,11 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
-/** What the Javadoc of sources says, as Markdown. */
+/** Extracts Javadoc comments from source files as Markdown. */
 final class JavadocText {
     private static final Pattern SENTENCE = Pattern.compile("^.*?[.:;](?=\\s|$)");
 
-    /** By type, and by {@code Type.method}: that of the first of a name that has a comment and parameters. */
+    /** Comments keyed by type or by {@code Type.method}. Among overloads, the first commented one wins. */
     private final Map<String, String> comments = new LinkedHashMap<>();
 
     private JavadocText() {}
@@ -50,12 +50,12 @@ final class JavadocText {
         return text;
     }
 
-    /** All of a comment but its tags; empty where there is none. */
+    /** Returns a comment without its block tags, or an empty string if there is none. */
     String of(String name) {
         return comments.getOrDefault(name, "");
     }
 
-    /** Up to its end, or to a colon: what follows that is an example or a reason. */
+    /** Returns the text up to the first full stop, colon or semicolon. */
     static String firstSentence(String text) {
         Matcher sentence = SENTENCE.matcher(text);
         return sentence.find() ? sentence.group().replaceAll("[:;]$", ".") : text;
@@ -77,7 +77,7 @@ final class JavadocText {
         @Override
         public @Nullable Void visitMethod(MethodTree method, @Nullable Void nothing) {
             String name = enclosing(getCurrentPath()) + method.getName();
-            // A getter has the name of its option, and says less.
+            // A getter shares its option's name, but the setter has the full description.
             if (!method.getParameters().isEmpty() || !comments.containsKey(name)) {
                 note(name);
             }

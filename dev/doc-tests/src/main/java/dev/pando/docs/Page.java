@@ -13,6 +13,7 @@ import org.commonmark.node.AbstractVisitor;
 import org.commonmark.node.Code;
 import org.commonmark.node.FencedCodeBlock;
 import org.commonmark.node.Heading;
+import org.commonmark.node.HtmlBlock;
 import org.commonmark.node.Image;
 import org.commonmark.node.IndentedCodeBlock;
 import org.commonmark.node.Link;
@@ -21,8 +22,11 @@ import org.commonmark.node.Text;
 import org.commonmark.parser.IncludeSourceSpans;
 import org.commonmark.parser.Parser;
 
-/** A Markdown file of this project, and what in it can be checked. */
+/** A parsed Markdown file: its headings, links, inline code and code blocks. */
 public final class Page {
+    /** Exempts the next code block from the tests. MkDocs would not render a fence with a marker after its language. */
+    private static final String NOT_COMPILED = "<!-- not compiled -->";
+
     private static final Parser PARSER = Parser.builder()
             .extensions(List.of(TablesExtension.create()))
             .includeSourceSpans(IncludeSourceSpans.BLOCKS_AND_INLINES)
@@ -30,7 +34,6 @@ public final class Page {
 
     private final Path root;
     private final Path file;
-    private final Node document;
     private final List<Section> sections = new ArrayList<>();
     private final List<Piece> links = new ArrayList<>();
     private final List<Piece> codes = new ArrayList<>();
@@ -39,26 +42,25 @@ public final class Page {
     /**
      * A heading.
      *
-     * @param anchor what a link to it ends with, after the {@code #}: as GitHub makes it
+     * @param anchor the URL fragment that GitHub generates for the heading
      */
-    public record Section(int level, String title, String anchor) {}
+    public record Section(String anchor) {}
 
-    /** Where something stands: a link's target, or a piece of code within a sentence. */
+    /** A link target or a piece of inline code, with its line number. */
     public record Piece(String text, int line) {}
 
     private Page(Path root, Path file, String markdown) {
         this.root = root;
         this.file = file;
-        this.document = PARSER.parse(markdown);
-        document.accept(new Collector());
+        PARSER.parse(markdown).accept(new Collector());
     }
 
-    /** @param root the project's folder */
+    /** @param root the repository root */
     public static Page read(Path root, Path file) throws IOException {
         return new Page(root, file, Files.readString(file));
     }
 
-    /** From the project's folder on, with slashes. */
+    /** Returns the path relative to the repository root, with forward slashes. */
     public String name() {
         return root.relativize(file).toString().replace('\\', '/');
     }
@@ -67,25 +69,16 @@ public final class Page {
         return file;
     }
 
-    public Node document() {
-        return document;
-    }
-
-    /** The first heading; the file's name where there is none. */
-    public String title() {
-        return sections.isEmpty() ? name() : sections.get(0).title();
-    }
-
     public List<Section> sections() {
         return sections;
     }
 
-    /** Targets of links and images. */
+    /** Returns the targets of links and images. */
     public List<Piece> links() {
         return links;
     }
 
-    /** Code within sentences. */
+    /** Returns the inline code spans. */
     public List<Piece> codes() {
         return codes;
     }
@@ -94,8 +87,8 @@ public final class Page {
         return snippets;
     }
 
-    /** The text of a node, without what is around it. */
-    static String textOf(Node node) {
+    /** Returns the text of a node without markup. */
+    private static String textOf(Node node) {
         StringBuilder text = new StringBuilder();
         node.accept(new AbstractVisitor() {
             @Override
@@ -122,12 +115,11 @@ public final class Page {
 
         @Override
         public void visit(Heading heading) {
-            String title = textOf(heading);
-            sections.add(new Section(heading.getLevel(), title, anchor(title)));
+            sections.add(new Section(anchor(textOf(heading))));
             visitChildren(heading);
         }
 
-        /** Lower case, without punctuation, with hyphens for spaces; numbered where there are several of a name. */
+        /** Lower-cases the title, drops punctuation, hyphenates spaces and numbers duplicates. */
         private String anchor(String title) {
             String plain = title.toLowerCase(Locale.ROOT)
                     .replaceAll("[^\\p{L}\\p{N} _-]", "")
@@ -154,16 +146,16 @@ public final class Page {
 
         @Override
         public void visit(FencedCodeBlock block) {
-            snippets.add(new Snippet(name(), lineOf(block) + 1, block.getInfo(), block.getLiteral(), section()));
+            boolean isExempt = block.getPrevious() instanceof HtmlBlock comment
+                    && comment.getLiteral().strip().equals(NOT_COMPILED);
+            if (!isExempt) {
+                snippets.add(new Snippet(name(), lineOf(block) + 1, block.getInfo(), block.getLiteral()));
+            }
         }
 
         @Override
         public void visit(IndentedCodeBlock block) {
-            snippets.add(new Snippet(name(), lineOf(block), "", block.getLiteral(), section()));
-        }
-
-        private String section() {
-            return sections.isEmpty() ? "" : sections.get(sections.size() - 1).anchor();
+            snippets.add(new Snippet(name(), lineOf(block), "", block.getLiteral()));
         }
     }
 }

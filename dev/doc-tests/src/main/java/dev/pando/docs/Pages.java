@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All pages of the project: those at its top, those under {@code docs}, and the comparison's. */
+/** Finds the Markdown pages in the repository root, {@code docs} and {@code dev/benchmarks/compare}. */
 public final class Pages {
     private Pages() {}
 
-    /** @param root the project's folder */
+    /** @param root the repository root */
     public static List<Page> read(Path root) throws IOException {
         List<Path> files = new ArrayList<>();
         try (Stream<Path> top = Files.list(root);

@@ -1,25 +1,28 @@
 package dev.pando.docs;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
-/** The pages that are written from the code. */
-final class References {
+/** Generates the reference pages from the code. The script {@code dev/doc-tests/references} runs this class. */
+public final class References {
     private References() {}
 
-    /**
-     * What each of them has to say, by its name.
-     *
-     * @param pages where examples are looked for
-     */
-    static Map<String, String> write(Path root, List<Page> pages) throws IOException {
-        Map<String, String> written = new LinkedHashMap<>();
-        written.put(OptionsReference.PAGE, OptionsReference.write(root));
-        written.put(CommandsReference.PAGE, CommandsReference.write());
-        written.put(TypesReference.PAGE, TypesReference.write(root, pages));
-        return written;
+    /** Overwrites the pages under the system property {@code pando.root}, by default the working directory. */
+    public static void main(String[] args) throws IOException {
+        Path root = Path.of(System.getProperty("pando.root", "."));
+        for (Map.Entry<String, String> page : generate(root).entrySet()) {
+            Files.writeString(root.resolve(page.getKey()), page.getValue());
+        }
+    }
+
+    /** Returns the Markdown of each generated page, keyed by its path relative to {@code root}. */
+    static Map<String, String> generate(Path root) throws IOException {
+        Map<String, String> pages = new LinkedHashMap<>();
+        pages.put(OptionsReference.PAGE, OptionsReference.write(root));
+        pages.put(CommandsReference.PAGE, CommandsReference.write());
+        return pages;
     }
 }

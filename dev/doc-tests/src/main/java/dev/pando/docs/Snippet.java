@@ -1,16 +1,15 @@
 package dev.pando.docs;
 
 /**
- * A block of code on a page.
+ * A code block on a page.
  *
- * @param page the page's name
- * @param line where its first line stands, from 1
- * @param language as the page says it; empty where it says none
- * @param section the anchor of the heading above it
+ * @param page the page's path relative to the repository root
+ * @param line the line number of the block's first line, starting at 1
+ * @param language the block's info string, or empty if it has none
  */
-public record Snippet(String page, int line, String language, String text, String section) {
+public record Snippet(String page, int line, String language, String text) {
 
-    /** Where it stands, for whoever has to mend it. */
+    /** Returns {@code page:line}, for failure messages. */
     public String place() {
         return page + ":" + line;
     }

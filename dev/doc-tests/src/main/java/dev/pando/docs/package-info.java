@@ -1,7 +1,4 @@
-/**
- * The documentation as a program sees it: its pages with their headings, links, names and snippets; the references that are
- * written from the code; and the site that is made of all of it.
- */
+/** Parses the Markdown documentation for tests, and generates the reference pages from the code. */
 @NullMarked
 package dev.pando.docs;
 

@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** Every call of the program that a page shows is one that the program takes: its command, its options and their values. */
+/** Checks that the CLI parses every {@code pando} command line in the documentation. */
 final class CommandSnippetsTest {
     private static final Pattern CALL = Pattern.compile("(?:^|[\\s|;&(])(?:\\./)?pando ([a-z][^\\n|;&#>)]*)");
 
     private static final CommandLine PROGRAM = Main.commandLine(CliContext.ofThisProcess());
 
     @Test
-    void theProgramTakesEveryCallThatIsShown() {
-        List<String> refused = new ArrayList<>();
+    void everyDocumentedCommandLineParses() {
+        List<String> rejected = new ArrayList<>();
         int calls = 0;
         for (Page page : Documentation.PAGES) {
             for (Snippet snippet : page.snippets()) {
@@ -31,19 +31,19 @@ final class CommandSnippetsTest {
                 Matcher call = CALL.matcher(snippet.text().replace("\\\n", " ").replaceAll("(?m)\\s#.*$", ""));
                 while (call.find()) {
                     calls++;
-                    String error = refusal(call.group(1).strip());
+                    String error = parseError(call.group(1).strip());
                     if (!error.isEmpty()) {
-                        refused.add(snippet.place() + " pando " + call.group(1).strip() + ": " + error);
+                        rejected.add(snippet.place() + " pando " + call.group(1).strip() + ": " + error);
                     }
                 }
             }
         }
-        assertThat(refused).isEmpty();
+        assertThat(rejected).isEmpty();
         assertThat(calls).as("calls that were found").isGreaterThan(30);
     }
 
-    /** Empty if the program takes it; nothing is run. */
-    private static String refusal(String arguments) {
+    /** Returns the parse error, or an empty string. The command is not run. */
+    private static String parseError(String arguments) {
         try {
             PROGRAM.parseArgs(Arrays.stream(arguments.split("\\s+"))
                     .map(CommandSnippetsTest::unquoted)

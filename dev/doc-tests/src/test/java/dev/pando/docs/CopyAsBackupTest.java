@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code docs/operations.md} says of logs that were compacted: a copy of a closed read replica makes a new cluster. */
+/**
+ * Checks the backup procedure for compacted logs in {@code docs/operations/running.md}: a new cluster can be recovered
+ * from a copy of a stopped read replica.
+ */
 final class CopyAsBackupTest {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final String MAP = "settings";

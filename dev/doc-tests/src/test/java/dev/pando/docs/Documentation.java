@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** This project's pages and sources, for tests. */
+/** Gives tests access to the repository's pages and sources. */
 final class Documentation {
     static final Path ROOT =
             Path.of(System.getProperty("pando.root")).toAbsolutePath().normalize();
@@ -24,7 +24,7 @@ final class Documentation {
         }
     }
 
-    /** All Java sources, those of tests too. */
+    /** Returns all Java sources, including tests. */
     static List<Path> sources() throws IOException {
         try (Stream<Path> files = Files.walk(ROOT)) {
             return files.filter(file -> file.toString().endsWith(".java"))

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program of the first page, as a reader runs it: two processes that replicate, and one of them resumed. */
+/** Runs the application from the getting-started guide as two processes and checks that they replicate. */
 final class GettingStartedTest {
     private static final int LINES_AT_MOST = 10;
 
@@ -47,7 +47,7 @@ final class GettingStartedTest {
 
     private static String program() {
         return Documentation.PAGES.stream()
-                .filter(page -> page.name().equals("docs/getting-started.md"))
+                .filter(page -> page.name().equals("docs/guide/getting-started.md"))
                 .flatMap(page -> page.snippets().stream())
                 .filter(snippet -> snippet.language().equals("java"))
                 .findFirst()
@@ -55,7 +55,7 @@ final class GettingStartedTest {
                 .text();
     }
 
-    /** A process of it, in a folder of its own. */
+    /** One process of the application, with its own working directory. */
     private final class App implements AutoCloseable {
         private final Path home = Files.createTempDirectory(folder, "app");
         private final Process process;
@@ -80,7 +80,7 @@ final class GettingStartedTest {
             return String.valueOf(out.readLine());
         }
 
-        /** The port is the name of its data's folder. */
+        /** Returns the member's address. The data directory is named after the port. */
         String address() throws IOException {
             try (Stream<Path> data = Files.list(home.resolve("pando-data"))) {
                 return "127.0.0.1:" + data.findFirst().orElseThrow().getFileName();

@@ -8,10 +8,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A block of Java from a page, made into a source that compiles, line for line. Types stay as they are. Statements become the method
- * of a {@link Scene}, which has whatever a reader takes for granted: {@code member}, {@code dir}, {@code client}.
+ * Turns a Java code block into a compilable source with the same line numbers. A type declaration stays as it is.
+ * Statements become a method of a {@link Scene}, which supplies undeclared variables such as {@code member}, {@code
+ * dir} and {@code client}.
  *
- * @param packageName of its page: what one block declares the others know
+ * @param packageName one package per page, so that a page's snippets see each other's types
  */
 record JavaSnippet(Snippet snippet, String packageName, String className, boolean isType) {
     private static final String IMPORTS = "import static java.nio.charset.StandardCharsets.UTF_8; import dev.pando.*;"
@@ -22,7 +23,7 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
     private static final Pattern TYPE =
             Pattern.compile("(?m)^public (?:(?:final|abstract|sealed) )*(?:class|interface|record|enum) (\\w+)");
 
-    /** An address in a call that says where a member listens, or is to be found by others: this machine's. */
+    /** Matches the address that a member started by the snippet listens on or advertises. */
     private static final Pattern HERE =
             Pattern.compile("\\b(start|join|resume|restore|advertise)\\((\"[\\w.]*:\\d+\")");
 
@@ -32,7 +33,7 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
     private static final Pattern PATH = Pattern.compile("Path\\.of\\(\"(/[^\"]*)\"\\)");
     private static final Pattern OPENED = Pattern.compile("(?m)^(?:Member|PandoClient) (\\w+) =");
 
-    /** Machines that a snippet uses: those of the other members have to be the same. */
+    /** Matches the state machines that a snippet uses. The scene's members must register the same ones. */
     private static final Pattern MACHINE = Pattern.compile("\\b(\\w+)\\.TYPE\\b");
 
     private static final Pattern RECIPE =
@@ -45,7 +46,7 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
         return new JavaSnippet(snippet, packageName, isType ? type.group(1) : "Line" + snippet.line(), isType);
     }
 
-    /** Its first line is the snippet's, so that what the compiler says of a line is easily found. */
+    /** Returns the source. The preamble shares the snippet's first line, so compiler line numbers match. */
     String source() {
         String text = onThisMachine(snippet.text());
         String head = "package " + packageName + "; " + IMPORTS;
@@ -75,7 +76,7 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
         return PATH.matcher(there).replaceAll("dev.pando.docs.Scene.path(\"$1\")");
     }
 
-    /** What the snippet names and does not declare, taken from the scene. */
+    /** Declares the variables that the snippet uses without declaring them. */
     private String given() {
         StringBuilder given = new StringBuilder();
         for (String name : Scene.NAMES) {
@@ -110,7 +111,7 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
         return String.join(" ", registered);
     }
 
-    /** Whatever was opened and is left open, for the scene to close. */
+    /** Registers the members and clients that the snippet leaves open, so that the scene closes them. */
     private String opened() {
         return OPENED.matcher(snippet.text())
                 .results()

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The Java on all pages compiles, and does what it says on a cluster. */
+/** Compiles every Java snippet in the documentation and runs it against a local cluster. */
 final class JavaSnippetsTest {
     private static final List<JavaSnippet> SNIPPETS = Documentation.PAGES.stream()
             .flatMap(page -> page.snippets().stream())
@@ -36,23 +36,23 @@ final class JavaSnippetsTest {
 
     private static URLClassLoader loader;
 
-    /** All at once: a compiler that has started is quick. */
+    /** Compiles all snippets in one task, because starting the compiler dominates the cost. */
     @BeforeAll
     static void compile() throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        DiagnosticCollector<JavaFileObject> said = new DiagnosticCollector<>();
+        DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8)) {
             List<String> options = List.of("-proc:none", "-d", classes.toString());
             compiler.getTask(
                             null,
                             files,
-                            said,
+                            diagnostics,
                             options,
                             null,
                             SNIPPETS.stream().map(Source::new).toList())
                     .call();
         }
-        assertThat(said.getDiagnostics().stream()
+        assertThat(diagnostics.getDiagnostics().stream()
                         .filter(each -> each.getKind() == javax.tools.Diagnostic.Kind.ERROR)
                         .map(each ->
                                 ((Source) each.getSource()).place(each.getLineNumber()) + " " + each.getMessage(null)))
@@ -74,7 +74,7 @@ final class JavaSnippetsTest {
     @ParameterizedTest
     @MethodSource("statements")
     @Timeout(60)
-    void doesWhatItSays(String name, @TempDir Path folder) throws Exception {
+    void runs(String name, @TempDir Path folder) throws Exception {
         Scene scene = (Scene) loader.loadClass(name).getDeclaredConstructor().newInstance();
         scene.play(folder);
     }

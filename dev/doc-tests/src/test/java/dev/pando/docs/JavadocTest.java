@@ -17,7 +17,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Javadoc of all that modules export is made without a warning: no reference is broken, no parameter unknown, no HTML wrong. */
+/** Checks that the Javadoc of all exported packages builds without warnings. */
 final class JavadocTest {
     private static final Pattern EXPORTED = Pattern.compile("exports ([\\w.]+);");
 

@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.docs.Page.Piece;
 import dev.pando.docs.Page.Section;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Every link leads somewhere: to a file that exists, and on a page to a heading that does. */
+/** Checks that every link points to an existing file and, if it has an anchor, to an existing heading. */
 final class LinksTest {
     private static final Map<Path, Page> PAGES =
             Documentation.PAGES.stream().collect(Collectors.toMap(Page::file, Function.identity()));
@@ -50,7 +52,18 @@ final class LinksTest {
                         .toList());
     }
 
-    /** Other sites are not asked: a build works without a network. */
+    @Test
+    void everyPageUnderDocsIsInTheSiteNavigation() throws IOException {
+        String config = Files.readString(Documentation.ROOT.resolve("mkdocs.yml"));
+        assertThat(Pattern.compile("(?m)[\\w/-]+\\.md$").matcher(config).results())
+                .map(found -> "docs/" + found.group())
+                .containsExactlyInAnyOrderElementsOf(Documentation.PAGES.stream()
+                        .map(Page::name)
+                        .filter(name -> name.startsWith("docs/"))
+                        .toList());
+    }
+
+    /** External links are not checked, so that the build works offline. */
     private static boolean leadsSomewhere(Page page, String link) {
         if (link.startsWith("https://")) {
             return true;

@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What sentences name in code exists: types and their members, and options of programs. */
+/** Checks that the types, members and CLI flags named in inline code exist. */
 final class NamesTest {
-    /** Such as {@code Member.leave}, {@code SegmentedLog} and {@code Change.Promote}: two humps, or a member behind a dot. */
+    /** Matches names such as {@code Member.leave}, {@code SegmentedLog} and {@code Change.Promote}. */
     private static final Pattern TYPE =
             Pattern.compile("([A-Z][a-z0-9]+(?:[A-Z][A-Za-z0-9]*)?)(?:\\.([A-Za-z][A-Za-z0-9_]*))?(?:\\(.*\\))?");
 
@@ -29,7 +29,7 @@ final class NamesTest {
 
     private static final Pattern DECLARED_OPTION = Pattern.compile("\"(--[a-z][a-z-]+)\"");
 
-    /** The JDK's and other libraries', where a sentence names them. */
+    /** Types from other projects that the documentation mentions. */
     private static final Set<String> ELSEWHERE =
             Set.of("EventSource", "StatefulSet", "ConfigMap", "PodDisruptionBudget", "ServiceMonitor", "NetworkPolicy");
 
@@ -62,8 +62,7 @@ final class NamesTest {
 
     @Test
     void namedOptionsExist() throws IOException {
-        Set<String> options = new HashSet<>(
-                Set.of("--references", "--replicas", "--pando")); // of dev/doc-tests/site, kubectl, Spring
+        Set<String> options = new HashSet<>(Set.of("--replicas", "--pando")); // flags of kubectl and Spring
         for (Path file : Documentation.sources()) {
             Matcher declared = DECLARED_OPTION.matcher(Files.readString(file));
             while (declared.find()) {
@@ -84,9 +83,9 @@ final class NamesTest {
         assertThat(unknown).isEmpty();
     }
 
-    /** Others tell of other projects, or of what was. */
+    /** Excludes pages that describe other projects or earlier versions. */
     private static boolean speaksOfThisCode(Page page) {
-        return !page.name().matches("CHANGELOG.md|dev/benchmarks/.*|docs/comparison.md|docs/decisions/.*");
+        return !page.name().matches("CHANGELOG.md|dev/benchmarks/.*");
     }
 
     private static boolean exists(String type, @Nullable String member, Map<String, String> sources) {
@@ -98,7 +97,7 @@ final class NamesTest {
                                 .find())) {
             return true;
         }
-        // One hump may be any word: a state, a column, a value.
+        // A single capitalised word may be a state, a column or a value instead of a type.
         boolean isSurelyAType = source != null || type.matches("[A-Z][a-z0-9]+[A-Z].*") || member != null;
         return !isSurelyAType || ELSEWHERE.contains(type) || isOfALibrary(type);
     }
@@ -109,13 +108,13 @@ final class NamesTest {
                 Class.forName(packageName + type, false, NamesTest.class.getClassLoader());
                 return true;
             } catch (ClassNotFoundException e) {
-                // Perhaps in the next one.
+                // Try the next package.
             }
         }
         return false;
     }
 
-    /** The sources that declare a type of a name, put together. */
+    /** Maps each type name to the concatenated sources that declare it. */
     private static Map<String, String> sourcesByType() throws IOException {
         Map<String, String> sources = new HashMap<>();
         for (Path file : Documentation.sources()) {

@@ -10,29 +10,21 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The pages that are written from the code say what the code does now. */
+/** Checks that the generated reference pages match the code. */
 final class ReferencesTest {
 
     @Test
-    void thePagesWrittenFromTheCodeAreFresh() throws IOException {
+    void generatedPagesAreUpToDate() throws IOException {
         List<String> stale = new ArrayList<>();
         for (Map.Entry<String, String> page :
-                References.write(Documentation.ROOT, Documentation.PAGES).entrySet()) {
+                References.generate(Documentation.ROOT).entrySet()) {
             Path file = Documentation.ROOT.resolve(page.getKey());
             if (!Files.exists(file) || !Files.readString(file).equals(page.getValue())) {
                 stale.add(page.getKey());
             }
         }
         assertThat(stale)
-                .as(
-                        "pages that the code has changed under: `dev/doc-tests/site --references` writes them anew; commit them")
-                .isEmpty();
-    }
-
-    @Test
-    void everyPublicTypeIsShownAtWork() throws IOException {
-        assertThat(TypesReference.withoutExample(Documentation.ROOT, Documentation.PAGES))
-                .as("public types that no snippet on a page under docs/ uses")
+                .as("outdated pages: run dev/doc-tests/references and commit the result")
                 .isEmpty();
     }
 }

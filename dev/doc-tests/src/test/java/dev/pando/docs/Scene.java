@@ -27,11 +27,11 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a snippet is run: a cluster on this machine that grows as the snippet asks for more of it, and the names that readers
- * take for granted. One at a time.
+ * The fixture in which a snippet runs: a local cluster that starts members on demand, and the variables that snippets
+ * use without declaring them. Only one scene runs at a time.
  */
 public abstract class Scene implements AutoCloseable {
-    /** What snippets may name without declaring it: methods of this class. */
+    /** The variables that snippets may use undeclared. Each is a method of this class. */
     static final List<String> NAMES = List.of(
             "dir",
             "file",
@@ -51,7 +51,7 @@ public abstract class Scene implements AutoCloseable {
     private static final int FIRST_PORT = 20_000;
     private static final int PORTS = 12_000;
 
-    /** Entries that a snippet applies before it is taken to have shown what it does: whoever listens goes on for ever. */
+    /** The number of applied entries after which a snippet is stopped, since listener loops never end. */
     private static final int ENOUGH = 1;
 
     private static @Nullable Scene current;
@@ -63,10 +63,10 @@ public abstract class Scene implements AutoCloseable {
     private @Nullable Path folder;
     private int applied;
 
-    /** What a snippet does. */
+    /** Runs the snippet. */
     public abstract void play() throws Exception;
 
-    /** The machines that the cluster's log belongs to. */
+    /** Registers the state machines that the snippet uses. */
     protected RaftOptions machines(RaftOptions options) {
         return options;
     }
@@ -77,16 +77,16 @@ public abstract class Scene implements AutoCloseable {
         try (this) {
             play();
         } catch (Enough e) {
-            // It would have gone on for ever.
+            // The snippet's endless loop was stopped.
         }
     }
 
-    /** An empty directory that does not exist yet. */
+    /** Returns the path of a directory that does not exist yet. */
     protected final Path dir() {
         return folder().resolve("dir");
     }
 
-    /** A file that does not exist yet. */
+    /** Returns the path of a file that does not exist yet. */
     protected final Path file() {
         return folder().resolve("file");
     }
@@ -105,7 +105,7 @@ public abstract class Scene implements AutoCloseable {
         return at("host3");
     }
 
-    /** One of three, whose machine is gone. */
+    /** Returns a stopped member of a three-member cluster. */
     protected final Peer lost() {
         second();
         Member lost = at("host9");
@@ -114,14 +114,14 @@ public abstract class Scene implements AutoCloseable {
         return peer;
     }
 
-    /** The data of one of two, both of which are gone. */
+    /** Returns the data directory of one member of a stopped two-member cluster. */
     protected final Path survivor() {
         second().close();
         member().close();
         return folder().resolve("host1");
     }
 
-    /** A log with something in it. */
+    /** Returns a log that holds one data entry. */
     protected final Log log() {
         member().log().append("colour=green".getBytes(UTF_8));
         return member().log();
@@ -137,7 +137,7 @@ public abstract class Scene implements AutoCloseable {
         return client;
     }
 
-    /** One that was applied, as all that follow are. */
+    /** Returns the first entry, and starts a thread that acknowledges every entry as applied. */
     protected final Entry entry() {
         Member member = member();
         Thread program = new Thread(() -> follow(member), "program");
@@ -156,7 +156,7 @@ public abstract class Scene implements AutoCloseable {
         }
     }
 
-    /** Where a program's own meters are. */
+    /** Stands in for the application's meter registry. */
     protected final MeterRegistry registry() {
         return new SimpleMeterRegistry();
     }
@@ -165,7 +165,7 @@ public abstract class Scene implements AutoCloseable {
         return List.of("colour=green".getBytes(UTF_8));
     }
 
-    /** What readers do with entries. */
+    /** Stands in for the application's handling of an entry. */
     protected final void apply(Entry entry) {
         applied++;
         if (applied >= ENOUGH) {
@@ -173,7 +173,7 @@ public abstract class Scene implements AutoCloseable {
         }
     }
 
-    /** What readers do with events of a snapshot. */
+    /** Stands in for the application's handling of a snapshot event. */
     protected final void restore(byte[] event) {}
 
     protected final void leftOpen(Member member) {
@@ -184,14 +184,17 @@ public abstract class Scene implements AutoCloseable {
         opened.add(client::close);
     }
 
-    /** Where a member of the snippet's own listens: the same port for the same number. */
+    /** Maps a listen address in a snippet to a free loopback port. Equal port numbers map to the same port. */
     public static String here(String address) {
         Scene scene = scene();
         String number = address.substring(address.lastIndexOf(':'));
         return "127.0.0.1:" + scene.ports.computeIfAbsent(number, each -> scene.freePort());
     }
 
-    /** Where somebody else is: one of the snippet's own, if it is on this port of {@code localhost}, or one of the cluster. */
+    /**
+     * Maps a remote address in a snippet to a member that the snippet started on that {@code localhost} port, or else
+     * to a member of the scene's cluster.
+     */
     public static String there(String address) {
         Scene scene = scene();
         String number = address.substring(address.lastIndexOf(':'));
@@ -202,7 +205,7 @@ public abstract class Scene implements AutoCloseable {
         return scene.at(address.substring(0, address.lastIndexOf(':'))).self().address();
     }
 
-    /** An absolute path, under the scene's own folder. */
+    /** Maps an absolute path into the scene's temporary directory. */
     public static Path path(String absolute) {
         return scene().folder().resolve(absolute.substring(1));
     }
@@ -234,14 +237,14 @@ public abstract class Scene implements AutoCloseable {
         return there;
     }
 
-    /** Outside of the range that the system gives to whoever connects, so that it is still free when it is used. */
+    /** Picks a port below the ephemeral range, so that no outgoing connection takes it before it is used. */
     private int freePort() {
         while (true) {
             int port = FIRST_PORT + random.nextInt(PORTS);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (IOException e) {
-                // Taken: another one, then.
+                // The port is in use. Try another.
             }
         }
     }
@@ -253,7 +256,7 @@ public abstract class Scene implements AutoCloseable {
         members.values().forEach(Member::close);
     }
 
-    /** Ends a snippet that has shown what it does. */
+    /** Thrown to end a snippet's endless loop. */
     private static final class Enough extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }

@@ -1,0 +1,42 @@
+# The documentation site: `mkdocs serve` previews it, and `mkdocs build` writes it to target/site.
+# The site contains only docs/, so pages name other repository files by path instead of linking to them.
+site_name: Pando
+site_description: A Raft library for Java
+site_dir: target/site
+use_directory_urls: false # Links also work when the site is opened from disk.
+theme:
+  name: mkdocs
+  highlightjs: false # It would be loaded from a CDN.
+nav:
+  - Home: README.md
+  - Guide:
+      - guide/getting-started.md
+      - guide/concepts.md
+      - guide/log.md
+      - guide/state-machines.md
+      - guide/recipes.md
+      - guide/cluster.md
+      - guide/errors.md
+      - guide/spring-boot.md
+  - Operations:
+      - operations/running.md
+      - operations/deployment.md
+      - operations/security.md
+      - operations/monitoring.md
+      - operations/recovery.md
+  - Reference:
+      - reference/cli.md
+      - reference/configuration.md
+      - reference/http.md
+      - reference/storage-format.md
+      - reference/wire-format.md
+      - performance.md
+  - Internals:
+      - internals/architecture.md
+      - internals/protocol.md
+      - internals/membership.md
+      - internals/snapshots.md
+      - internals/repair.md
+      - internals/testing.md
+      - internals/decisions.md
+      - releasing.md
