@@ -20,7 +20,7 @@
     </license>
   </licenses>
 
-  <!-- Each module may use those above it and none below (docs/architecture.md). -->
+  <!-- Each module may use those above it and none below (docs/internals/architecture.md). -->
   <modules>
     <module>pando-bom</module>
     <module>pando-core</module>

@@ -32,7 +32,7 @@
 
   <build>
     <plugins>
-      <!-- The simulated disk: a test's here, part of pando-testkit there (docs/decisions/0008). -->
+      <!-- The simulated disk: a test's here, part of pando-testkit there (docs/internals/decisions.md). -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>

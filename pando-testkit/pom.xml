@@ -32,7 +32,7 @@
 
   <build>
     <plugins>
-      <!-- The simulated disk and network stand with what they simulate, whose tests use them too (docs/decisions/0008). -->
+      <!-- The simulated disk and network stand with what they simulate, whose tests use them too (docs/internals/decisions.md). -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>

@@ -39,7 +39,7 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Every demand that chapter 5 of the dissertation and docs/snapshots.md make of the rules. */
+/** Every demand that chapter 5 of the dissertation and docs/internals/snapshots.md make of the rules. */
 class SnapshotPaperTest {
     private static final Configuration ABC = voters(A, B, C);
 
@@ -650,7 +650,7 @@ class SnapshotPaperTest {
             member.does(ready(9).send(appended(A, C, 4, 9)));
         }
 
-        /** docs/snapshots.md: nothing is acknowledged until it is durable, neither what was in the log of before. */
+        /** docs/internals/snapshots.md: nothing is acknowledged until it is durable, neither what was in the log of before. */
         @Test
         void aLateWriteOfTheLogOfBeforeIsNeverAcknowledged() {
             Member member = behind();

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What {@code docs/http.md} shows is what servers answer. */
+/** What {@code docs/reference/http.md} shows is what servers answer. */
 class DocumentationTest {
     private static final Pattern EXAMPLE =
             Pattern.compile("```sh\\n(curl [^`]+)\\n```\\n\\n```(json|text)\\n([^`]*)```", Pattern.DOTALL);
@@ -27,7 +27,7 @@ class DocumentationTest {
 
     @Test
     void everyExampleRunsAndIsAnsweredAsItSays() throws IOException {
-        String text = Files.readString(Path.of("..", "docs", "http.md"));
+        String text = Files.readString(Path.of("..", "docs", "reference", "http.md"));
         Map<String, String> wrong = new TreeMap<>();
         int count = 0;
         try (ServedCluster ofLog = new ServedCluster(1, false);

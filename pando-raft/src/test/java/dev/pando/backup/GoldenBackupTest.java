@@ -16,7 +16,7 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** A backup of format 1, byte by byte as {@code docs/storage-format.md} has it: whatever comes later reads it. */
+/** A backup of format 1, byte by byte as {@code docs/reference/storage-format.md} has it: whatever comes later reads it. */
 final class GoldenBackupTest {
     private static final byte[] GOLDEN = HexFormat.of().parseHex("""
             50414e444f42414b

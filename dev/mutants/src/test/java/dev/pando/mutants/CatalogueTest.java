@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every mutant can be tried, and every row of the list of pitfalls has one. */
 class CatalogueTest {
-    /** Bugs of Pando's own that simulation found (docs/testing.md). */
+    /** Bugs of Pando's own that simulation found (docs/internals/testing.md). */
     private static final Set<String> FOUND_IN_PANDO =
             Set.of("P3", "P4", "P5", "P6", "P7", "P13", "P15", "P18", "P19", "P20");
 
