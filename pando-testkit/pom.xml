@@ -12,7 +12,7 @@
   <artifactId>pando-testkit</artifactId>
 
   <name>Pando testkit</name>
-  <description>Whole clusters in one thread under a seed: faults, invariants, and checkers of what clients saw.</description>
+  <description>Deterministic simulation of Pando clusters, with fault injection, invariant checks and history checkers.</description>
 
   <dependencies>
     <dependency>

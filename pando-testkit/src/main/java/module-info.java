@@ -1,4 +1,4 @@
-/** Whole clusters in one thread under a seed: faults, invariants, and checkers of what clients saw. */
+/** Deterministic simulation of Pando clusters, with fault injection, invariant checks and client history checkers. */
 module dev.pando.testkit {
     requires static transitive org.jspecify;
     requires transitive dev.pando;

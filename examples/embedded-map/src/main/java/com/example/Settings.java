@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Scanner;
 
-/** Settings that all processes of a program share. Each has them in memory; whoever asks sees the latest change, made anywhere. */
+/**
+ * Settings shared by all processes of an application. Each process keeps them in memory, and a read returns the latest
+ * value written by any process.
+ */
 public final class Settings implements AutoCloseable {
     private final Member member;
     private final ReplicatedMap map;
@@ -26,12 +29,12 @@ public final class Settings implements AutoCloseable {
         return ReplicatedMap.register(Raft.options().dataDir(data), "settings");
     }
 
-    /** Those of the first process. Opened again, it goes on where it was. */
+    /** Starts the first process of the cluster. After a restart it resumes from its data directory. */
     public static Settings first(Path data, String listen) {
         return new Settings(options(data).start(listen));
     }
 
-    /** Those of another process, which finds the others through one that runs. */
+    /** Starts another process, which joins the cluster through the running process at {@code other}. */
     public static Settings shared(Path data, String listen, String other) {
         return new Settings(options(data).join(listen, List.of(other)));
     }
@@ -44,7 +47,7 @@ public final class Settings implements AutoCloseable {
         return map.get(name).map(MapValue::bytes).map(bytes -> new String(bytes, UTF_8));
     }
 
-    /** Where other processes find this one. */
+    /** Returns the address that other processes use to join through this one. */
     public String address() {
         return member.self().address();
     }
@@ -54,12 +57,13 @@ public final class Settings implements AutoCloseable {
         member.close();
     }
 
-    /** {@code LISTEN [OTHER]}: then {@code name=value} sets, {@code name} shows. */
+    /** Arguments: {@code LISTEN [OTHER]}. Enter {@code name=value} to set a value, or {@code name} to print it. */
     public static void main(String[] args) {
         Path data = Path.of("data", args[0].replace(":", ""));
         try (Settings settings = args.length == 1 ? first(data, args[0]) : shared(data, args[0], args[1]);
                 Scanner lines = new Scanner(System.in, UTF_8)) {
-            System.out.println("Ready at " + settings.address() + ": name=value sets, name shows.");
+            System.out.println("Ready at " + settings.address()
+                    + ". Enter name=value to set a value, or name to print it.");
             while (lines.hasNextLine()) {
                 String[] words = lines.nextLine().split("=", 2);
                 if (words.length == 2) {

@@ -15,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * A job that is done at regular times by one process of many. When that one is gone, another takes over within seconds. The job is
- * given a number that rises with each who takes over: where two must never act at once, have what they act upon refuse lower ones.
+ * Runs a periodic job on one process of many. If that process fails, another takes over within seconds. The job
+ * receives a fencing token that increases with each new leader. If two processes must never act at the same time, make
+ * the resource that they act on reject older tokens.
  */
 public final class NightShift implements AutoCloseable {
     private static final Duration LEASE = Duration.ofSeconds(3);
@@ -24,7 +25,11 @@ public final class NightShift implements AutoCloseable {
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
     private final Candidacy candidacy;
 
-    /** @param member of a cluster that has elections: see {@link #options} */
+    /**
+     * Joins the election and schedules the job.
+     *
+     * @param member a member that was started with {@link #options}
+     */
     public NightShift(Member member, String name, Duration every, LongConsumer job) {
         candidacy = LeaderElection.of(member, "elections")
                 .run(name, member.self().address(), LEASE.toMillis(), new Announcements(name), clock);
@@ -35,11 +40,11 @@ public final class NightShift implements AutoCloseable {
         try {
             candidacy.token().ifPresent(job);
         } catch (RuntimeException e) {
-            System.err.println("Trying again next time: " + e); // whatever gets out of here ends the schedule
+            System.err.println("The job failed and will be retried at the next interval: " + e); // an uncaught exception would cancel the schedule
         }
     }
 
-    /** What members need for this. */
+    /** Returns member options with the election recipe registered. */
     public static RaftOptions options(Path data) {
         return LeaderElection.register(Raft.options().dataDir(data), "elections");
     }
@@ -47,23 +52,23 @@ public final class NightShift implements AutoCloseable {
     private record Announcements(String job) implements ElectionListener {
         @Override
         public void elected(long token) {
-            System.out.println("This process does the " + job + " from now on.");
+            System.out.println("This process now runs the " + job + " job.");
         }
 
         @Override
         public void deposed() {
-            System.out.println("This process does the " + job + " no more.");
+            System.out.println("This process no longer runs the " + job + " job.");
         }
     }
 
-    /** Has another process take over at once. */
+    /** Resigns, so that another process takes over immediately. */
     @Override
     public void close() {
         candidacy.close();
         clock.shutdown();
     }
 
-    /** {@code LISTEN [OTHER]} */
+    /** Arguments: {@code LISTEN [OTHER]}. */
     public static void main(String[] args) {
         RaftOptions options = options(Path.of("data", args[0].replace(":", "")));
         Member member = args.length == 1 ? options.start(args[0]) : options.join(args[0], List.of(args[1]));

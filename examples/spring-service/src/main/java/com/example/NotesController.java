@@ -10,7 +10,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Notes that all instances have: whichever is asked gives the latest. */
+/** Serves notes that are replicated to all instances. Every instance returns the latest version. */
 @RestController
 @RequestMapping("/notes/{name}")
 class NotesController {

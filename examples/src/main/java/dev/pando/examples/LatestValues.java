@@ -14,26 +14,31 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The latest value of each key, made of a log of {@code key=value}. Every so many entries it gives its member all that it has as
- * a snapshot: then the log before that can go, and whoever starts anew begins with the snapshot.
+ * Keeps the latest value of each key from a log of {@code key=value} entries. It periodically passes its whole state to
+ * the member as a snapshot. The member can then compact the log, and a new or restarted process starts from the
+ * snapshot.
  */
 public final class LatestValues implements Runnable {
     private final Member member;
     private final int compactEvery;
     private volatile Map<String, String> values = Map.of();
 
-    /** @param compactEvery so many entries */
+    /**
+     * Creates an empty view; {@link #run} fills it.
+     *
+     * @param compactEvery the number of entries between snapshots
+     */
     public LatestValues(Member member, int compactEvery) {
         this.member = member;
         this.compactEvery = compactEvery;
     }
 
-    /** The latest value; linearizable after {@code member.sync().await(member.sync().barrier())}. */
+    /** Returns the latest value. Linearizable after {@code member.sync().await(member.sync().barrier())}. */
     public Optional<String> get(String key) {
         return Optional.ofNullable(values.get(key));
     }
 
-    /** Goes along with the log until the member is closed. */
+    /** Follows the log until the member is closed. */
     @Override
     public void run() {
         boolean isOpen = true;
@@ -42,12 +47,12 @@ public final class LatestValues implements Runnable {
         }
     }
 
-    /** Whether to begin anew: the log was compacted further than this has come. Otherwise the member is closed. */
+    /** Returns true if the log was compacted past this reader, which must start again; false if the member closed. */
     private boolean follow() {
         try (Replay replay = member.log().listenFromSnapshot()) {
             Map<String, String> restored = new ConcurrentHashMap<>();
             replay.snapshot().ifPresent(snapshot -> snapshot.forEach(event -> put(event, restored)));
-            values = restored; // nobody sees half of it
+            values = restored; // readers never see a partly restored map
             replay.snapshot().ifPresent(snapshot -> member.sync().ack(snapshot.index()));
             for (Entry entry : replay.entries()) {
                 apply(entry);

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
-/** Who has which seat. A command is {@code 12A ann}; a query is {@code 12A}; the result of both is who has it. */
+/**
+ * A state machine for seat reservations. The command {@code 12A ann} reserves a seat, and the query {@code 12A} looks
+ * it up. Both return the seat's holder.
+ */
 public final class Seats implements StateMachine<String, String> {
     public static final MachineType<String, String> TYPE = new MachineType<>("seats", Codec.strings(), Codec.strings());
 
@@ -22,11 +25,11 @@ public final class Seats implements StateMachine<String, String> {
     public String apply(CommandContext context, String command) {
         String[] words = command.split(" ", 2);
         if (words.length < 2) {
-            throw new CommandRejectedException("Say which seat and who: 12A ann.");
+            throw new CommandRejectedException("Expected a seat and a name, such as: 12A ann.");
         }
         String holder = holders.putIfAbsent(words[0], words[1]);
         if (holder != null && !holder.equals(words[1])) {
-            throw new CommandRejectedException(words[0] + " is " + holder + "'s.");
+            throw new CommandRejectedException(words[0] + " is already reserved by " + holder + ".");
         }
         return words[1];
     }

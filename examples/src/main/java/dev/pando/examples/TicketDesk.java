@@ -11,28 +11,28 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 
 /**
- * Hands out tickets, numbered from 1 in the order in which they were asked for. Each payload of the log is the name of
- * somebody who wants one; every member of the cluster gives the same ticket to the same name.
+ * Issues tickets, numbered from 1 in request order. Each log payload is the name of a customer who wants a ticket.
+ * Every member of the cluster assigns the same ticket to the same name.
  */
 public class TicketDesk implements Flow.Subscriber<Entry> {
     private final Member member;
     private final List<Ticket> tickets = new ArrayList<>();
 
-    /** Somebody's ticket. */
+    /** A ticket and its owner. */
     public record Ticket(long number, String owner) {}
 
-    /** Opens a desk that serves from the first entry on. */
+    /** Creates a desk that consumes the log from the first entry. */
     public TicketDesk(Member member, Executor executor) {
         this.member = member;
         member.log().publisher(1, executor).subscribe(this);
     }
 
-    /** Those that were handed out, in order. */
+    /** Returns the tickets issued so far, in order. */
     public List<Ticket> tickets() {
         return Collections.unmodifiableList(tickets);
     }
 
-    /** The number for what stands in this entry. */
+    /** Returns the ticket number for the request in this entry. */
     protected long numberFor(Entry entry) {
         return tickets.size() + 1L;
     }
@@ -52,11 +52,11 @@ public class TicketDesk implements Flow.Subscriber<Entry> {
 
     @Override
     public void onError(Throwable failure) {
-        // The member has stopped; member.closed() says why.
+        // The member has stopped; member.closed() reports the cause.
     }
 
     @Override
     public void onComplete() {
-        // A log goes on for as long as its member does.
+        // The log does not end while its member is running.
     }
 }

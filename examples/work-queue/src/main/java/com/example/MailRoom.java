@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Mails that are waiting, and whoever sends them. Each process adds to the queue, and takes from it. A mail is gone when it was sent:
- * if its process dies in the middle, another one sends it. So each is sent at least once.
+ * A replicated queue of outgoing mail, with a worker that sends it. Every process both adds and takes mail. A mail is
+ * removed only after it has been sent, and if the sending process dies, another one sends it. Delivery is therefore at
+ * least once.
  */
 public final class MailRoom implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -30,33 +31,37 @@ public final class MailRoom implements AutoCloseable {
     private final ReplicatedQueue mails;
     private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor();
 
-    /** @param member of a cluster that has the queue: see {@link #options} */
+    /**
+     * Starts the worker.
+     *
+     * @param member a member that was started with {@link #options}
+     */
     public MailRoom(Member member, Consumer<String> sender) {
         mails = ReplicatedQueue.of(member, "mails");
         worker.scheduleWithFixedDelay(() -> sendAll(sender), 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** What members need for this. */
+    /** Returns member options with the queue recipe registered. */
     public static RaftOptions options(Path data) {
         return ReplicatedQueue.register(Raft.options().dataDir(data), "mails");
     }
 
-    /** Returns when the mail is safe, not when it is sent. */
+    /** Queues a mail. Returns once the mail is committed, without waiting for it to be sent. */
     public void post(String mail) {
         mails.offer(mail.getBytes(UTF_8));
     }
 
     private void sendAll(Consumer<String> sender) {
         try {
-            while (mails.size(Consistency.LOCAL) > 0) { // a look costs nothing; taking is a matter of the whole cluster
+            while (mails.size(Consistency.LOCAL) > 0) { // a local read is cheap, whereas take() needs a commit
                 Optional<QueueItem> mail = mails.take(PATIENCE.toMillis());
                 if (mail.isEmpty()) {
-                    return; // others have them all
+                    return; // other workers hold the remaining mail
                 }
                 send(mail.get(), sender);
             }
         } catch (RaftException e) {
-            System.err.println("Looking again later: " + e.getMessage());
+            System.err.println("Could not process the queue; will retry: " + e.getMessage());
         }
     }
 
@@ -65,7 +70,7 @@ public final class MailRoom implements AutoCloseable {
             sender.accept(new String(mail.bytes(), UTF_8));
             mails.done(mail.token());
         } catch (RuntimeException e) {
-            System.err.println("Not sent, and for somebody else to try: " + e);
+            System.err.println("Sending failed; returning the mail to the queue: " + e);
             mails.giveBack(mail.token());
         }
     }
@@ -75,7 +80,7 @@ public final class MailRoom implements AutoCloseable {
         worker.shutdown();
     }
 
-    /** {@code LISTEN [OTHER]}: each line is a mail. */
+    /** Arguments: {@code LISTEN [OTHER]}. Each line of standard input is queued as a mail. */
     public static void main(String[] args) {
         RaftOptions options = options(Path.of("data", args[0].replace(":", "")));
         try (Member member = args.length == 1 ? options.start(args[0]) : options.join(args[0], List.of(args[1]));

@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a trace what happens. */
+/** Forwards the events of a run (roles, packets, commits and faults) to a {@link Trace}. */
 final class Drawing implements Observer, Happenings, NetworkTap {
     private final World world;
     private final Trace trace;
@@ -32,7 +32,7 @@ final class Drawing implements Observer, Happenings, NetworkTap {
         this.trace = trace;
     }
 
-    /** A machine is there. Also has the network tell of its packets, where somebody draws them. */
+    /** Reports a new machine. If the run is traced, also taps the network so that packets are reported. */
     void machine(Machine machine) {
         if (hosts.putIfAbsent(machine.host(), machine.number()) == null) {
             trace.machine(world.nowNanos(), machine.number(), machine.host());
@@ -81,7 +81,7 @@ final class Drawing implements Observer, Happenings, NetworkTap {
     void down(Machine machine) {
         if (roles.remove(machine) != null) {
             trace.role(world.nowNanos(), machine.number(), "down", 0);
-            trace.mark(world.nowNanos(), machine.number(), Trace.Mark.STOP, "its process is gone");
+            trace.mark(world.nowNanos(), machine.number(), Trace.Mark.STOP, "process ended");
         }
     }
 

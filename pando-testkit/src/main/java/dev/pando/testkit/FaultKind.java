@@ -4,84 +4,87 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What the simulator breaks, alone and together. A seed draws which kinds are on, and how often. */
+/**
+ * The kinds of fault that the simulator injects, alone and in combination. The seed decides which kinds are enabled and
+ * how often they occur.
+ */
 public enum FaultKind {
-    /** The power goes off: of what was not synced each sector is kept, lost or torn. */
+    /** A machine loses power. Each sector that was not fsynced is kept, lost or torn. */
     CRASH,
-    /** As {@link #CRASH}, in the middle of a write or sync. */
+    /** Like {@link #CRASH}, but in the middle of a write or fsync. */
     CRASH_IN_WRITE,
-    /** The process ends and the machine goes on: nothing is lost on disk. */
+    /** A process is killed while its machine keeps running, so nothing on disk is lost. */
     KILL,
     /** All machines lose power at once. */
     BLACKOUT,
-    /** The machines, clients' too, fall into two or more groups that can't reach one another. */
+    /** The machines, including those of clients, are split into two or more groups that cannot reach one another. */
     PARTITION,
-    /** One member or client is cut off, both ways. */
+    /** One member or client is cut off from the network in both directions. */
     ISOLATION,
-    /** One way between two machines is cut; the way back is open. */
+    /** The link between two machines fails in one direction only. */
     ONE_WAY,
-    /** Each member reaches its neighbours in a row only. */
+    /** The members form a chain in which each can reach only its neighbours. */
     CHAIN,
-    /** A way is cut and healed, again and again. */
+    /** A link repeatedly fails and recovers. */
     FLAPPING,
-    /** Connections break, with all that was under way on them. */
+    /** Connections break, and all data in flight on them is lost. */
     BROKEN_CONNECTIONS,
-    /** Messages of the protocol are lost. */
+    /** Raft messages are lost. */
     LOSS,
-    /** Messages of the protocol come twice, the second time late. */
+    /** Raft messages are duplicated, and the duplicate arrives late. */
     REPETITION,
-    /** Messages of the protocol overtake one another. */
+    /** Raft messages are delivered out of order. */
     REORDERING,
-    /** Messages take long, by many times the usual. */
+    /** Network latency rises to many times its normal value. */
     SLOW_NETWORK,
-    /** A member or client does nothing for a while, as in a long garbage collection; its clock goes on. */
+    /** A member or client pauses, as in a long garbage collection. Its clock keeps running. */
     PAUSE,
-    /** A processor takes many times as long as usual. */
+    /** A machine's CPU becomes many times slower. */
     SLOW_PROCESSOR,
-    /** A member's clock is faster or slower than the others'. */
+    /** A member's clock runs faster or slower than the other clocks. */
     CLOCK_DRIFT,
-    /** A member's clock leaps ahead. */
+    /** A member's clock jumps forward. */
     CLOCK_JUMP,
-    /** A disk takes many times as long as usual. */
+    /** A disk becomes many times slower. */
     SLOW_DISK,
-    /** A disk answers nothing for a while. */
+    /** A disk completes no operations for a while. */
     STALLED_DISK,
     /** A write fails. */
     FAILED_WRITE,
-    /** A sync fails, and what it should have made durable may be lost. */
+    /** An fsync fails, and the data that it should have made durable may be lost. */
     FAILED_SYNC,
-    /** A disk has no more room. */
+    /** A disk runs out of space. */
     FULL_DISK,
-    /** A read returns a flipped bit, once. */
+    /** A single read returns data with a flipped bit. The stored data is intact. */
     FLIPPED_READ,
-    /** A bit flips where it is stored, or the disk can't read its block any more. */
+    /** A stored bit flips, or the block that contains it becomes unreadable. */
     BIT_ROT,
-    /** A file loses its end. */
+    /** A file is truncated. */
     TRUNCATED_FILE,
-    /** A write goes to the wrong place. */
+    /** A write lands at the wrong position. */
     MISDIRECTED_WRITE,
     /** A member joins. */
     JOIN,
     /** A member leaves. */
     LEAVE,
-    /** A machine loses all its data; a new member comes in its place. */
+    /** A machine loses all its data, and a new member joins in its place. */
     WIPE,
-    /** A member is asked to have leadership handed over. */
+    /** A member receives a request to transfer leadership. */
     TRANSFER,
-    /** A member that runs is removed by another, without being asked. */
+    /** A running member is removed at the request of another member. */
     REMOVE,
-    /** A machine is down for good; its member is removed by another. */
+    /** A machine fails permanently, and its member is removed at the request of another member. */
     REMOVE_DEAD,
     /** Several members are promoted, demoted and removed at once. */
     RECONFIGURE,
-    /** A member loses all it had; a new one takes its place at its address. */
+    /** A member loses all its data and is replaced by a new member at the same address. */
     REPLACE,
-    /** A member goes down, and comes back at another address. */
+    /** A member stops and restarts at a different address. */
     MOVE,
-    /** The next member whose log a snapshot takes the place of crashes meanwhile. */
+    /** The next member to install a snapshot crashes during the installation. */
     CRASH_IN_INSTALL;
 
-    /** Those by which members come, go, change places and move. */
+    /** The faults that change the membership, the leader or a member's address. */
     public static final Set<FaultKind> MEMBERSHIP = Collections.unmodifiableSet(
             EnumSet.of(JOIN, LEAVE, WIPE, TRANSFER, REMOVE, REMOVE_DEAD, RECONFIGURE, REPLACE, MOVE));
 }

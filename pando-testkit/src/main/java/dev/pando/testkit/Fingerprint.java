@@ -11,7 +11,7 @@ import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.World;
 import java.util.List;
 
-/** A hash of all that members do, in order and with its time: equal for two runs that are the same. */
+/** Hashes every action of every member, with its order and virtual time. Identical runs have the same hash. */
 final class Fingerprint implements Observer {
     private final World world;
     private long hash;

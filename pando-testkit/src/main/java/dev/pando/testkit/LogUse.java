@@ -1,11 +1,11 @@
 package dev.pando.testkit;
 
-/** Whose the log of a simulated cluster is. */
+/** Selects how the simulated workload uses the cluster's log. */
 public enum LogUse {
-    /** The seed draws it: machines' in two of five, programs' in the others. */
+    /** The seed decides: {@link #MACHINES} for two seeds in five, otherwise {@link #RAW}. */
     ANY,
-    /** Machines': the library compacts it, and reads at all levels are asked of them. */
+    /** State machines consume the log. The library compacts it, and clients query at every consistency level. */
     MACHINES,
-    /** Programs', which listen to it, and compact it themselves. */
+    /** The application listens to the raw log and compacts it itself. */
     RAW
 }

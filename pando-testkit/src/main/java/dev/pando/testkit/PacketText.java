@@ -3,7 +3,7 @@ package dev.pando.testkit;
 import dev.pando.core.message.Message;
 import dev.pando.transport.Packet;
 
-/** A packet in a few words, its type first. */
+/** Formats a packet as a short description that starts with its type. */
 final class PacketText {
     private PacketText() {}
 
@@ -26,18 +26,18 @@ final class PacketText {
         String type = message.getClass().getSimpleName() + " term " + message.term();
         if (message instanceof Message.AppendRequest request) {
             String what = request.entries().isEmpty()
-                    ? ", nothing after " + request.previousIndex()
+                    ? ", no entries after " + request.previousIndex()
                     : ", " + (request.previousIndex() + 1) + " to " + request.lastIndex();
             return type + what + ", commit " + request.commitIndex();
         } else if (message instanceof Message.AppendResponse response) {
-            return type + (response.success() ? ", has " : ", refuses ") + response.index();
+            return type + (response.success() ? ", accepted up to " : ", rejected ") + response.index();
         } else if (message instanceof Message.VoteRequest request) {
-            return type + (request.pre() ? ", pre" : "") + (request.transfer() ? ", ordered" : "") + ", log to "
-                    + request.lastIndex() + " of term " + request.lastTerm();
+            return type + (request.pre() ? ", pre-vote" : "") + (request.transfer() ? ", transfer" : "")
+                    + ", last index " + request.lastIndex() + " of term " + request.lastTerm();
         } else if (message instanceof Message.VoteResponse response) {
-            return type + (response.pre() ? ", pre" : "") + (response.granted() ? ", granted" : ", refused");
+            return type + (response.pre() ? ", pre-vote" : "") + (response.granted() ? ", granted" : ", rejected");
         } else if (message instanceof Message.Removed removed) {
-            return type + ", by " + removed.index();
+            return type + ", at index " + removed.index();
         }
         return type;
     }

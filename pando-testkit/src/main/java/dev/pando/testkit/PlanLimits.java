@@ -5,14 +5,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left of the plan that a seed draws. A run that fails is made smaller by these, and replayed with them.
+ * Limits on the plan that a seed generates. They are used to shrink a failing run and to replay the shrunk run.
  *
- * @param members how many members there are at most, 0 for as many as the seed says
- * @param faults the numbers of the plan's faults that come about, from 0; null for all
- * @param operations how many operations clients begin at most, {@code Integer.MAX_VALUE} for as many as the seed says
+ * @param members the maximum number of members, or 0 for no limit
+ * @param faults the zero-based numbers of the planned faults to inject, or null for all
+ * @param operations the maximum number of operations that clients start, or {@code Integer.MAX_VALUE} for no limit
  */
 public record PlanLimits(int members, @Nullable SortedSet<Integer> faults, int operations) {
-    /** All that the seed says. */
+    /** No limits: the whole plan runs. */
     public static final PlanLimits NONE = new PlanLimits(0, null, Integer.MAX_VALUE);
 
     public PlanLimits {

@@ -7,32 +7,32 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * A program of yours that makes something of the log, to be tried under every fault: see {@link Simulation#run(
- * SimulationOptions, long, dev.pando.testkit.trace.Trace, ProgramUnderTest)}. It must be deterministic: no clock, no
- * thread, no unseeded random number, no order that depends on hashes.
+ * An application that consumes the log, to be tested under simulated faults. Pass it to
+ * {@link Simulation#run(SimulationOptions, long, dev.pando.testkit.trace.Trace, ProgramUnderTest)}. The application
+ * must be deterministic: it must not use clocks, threads, unseeded random numbers or hash-dependent iteration order.
  *
- * @param <P> one instance of the program: what it has made of the log
+ * @param <P> one instance of the application, holding the state that it has built from the log
  */
 public interface ProgramUnderTest<P> {
     /**
-     * A member has started on some machine, for the first time or again. What an earlier instance kept in memory is gone.
-     * Whatever is thrown here or in a task of {@code executor} is a violation.
+     * Creates an instance of the application. Called whenever a member starts or restarts; the in-memory state of the
+     * previous instance is lost. An exception thrown here or in a task of {@code executor} is reported as a violation.
      *
-     * @param member to listen to, and to acknowledge to; blocking calls never return here, since time stands still
-     *     meanwhile: use the publisher of its log, and the methods that give futures
-     * @param executor runs tasks on virtual time, one after the other, until the process ends
+     * @param member the member to consume and acknowledge entries from. Use its log's publisher and the methods that
+     *     return futures: a blocking call never returns, because virtual time cannot advance while it waits
+     * @param executor runs tasks one at a time in virtual time, until the simulated process ends
      */
     P start(Member member, Executor executor);
 
-    /** The next payload that some client appends, through whichever member. */
+    /** Generates the next payload for a client to append through any member. */
     byte[] payload(RandomGenerator dice);
 
     /**
-     * Everything is healed, and every member has delivered the whole log. Throws an {@link AssertionError} if the programs
-     * are not as they should be; its message should name what differs.
+     * Verifies the final state, after all faults have been healed and every member has delivered the whole log. Throw
+     * an {@link AssertionError} that describes the difference if an instance has the wrong state.
      *
      * @param log all committed entries
-     * @param programs the latest instance of each machine whose member runs
+     * @param programs the latest instance on each machine whose member is running
      */
     void check(List<Entry> log, List<P> programs);
 }

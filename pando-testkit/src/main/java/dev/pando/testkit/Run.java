@@ -39,8 +39,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: the cluster is grown, clients begin, faults come about as planned; then everything is healed, and the cluster
- * must serve again and agree.
+ * One simulation run. It grows the cluster, starts the clients and injects the planned faults. It then heals all faults
+ * and checks that the cluster serves requests again and that its members agree.
  */
 final class Run implements Cluster.Host {
     private static final long MILLI = 1_000_000;
@@ -48,17 +48,17 @@ final class Run implements Cluster.Host {
     private static final long SLICE_NANOS = 20 * MILLI;
     private static final long SCAN_NANOS = 5 * SECOND;
 
-    /** A pause and a stalled disk may come in between. */
+    /** How long a member may keep running after a disk failure. Allows for a pause and a stalled disk. */
     private static final long FAIL_STOP_NANOS = 15 * SECOND;
 
     private static final long GROW_NANOS = 60 * SECOND;
     private static final long AFTERMATH_NANOS = 3 * SECOND;
     private static final long SETTLE_NANOS = 60 * SECOND;
 
-    /** Many times what the busiest slice of a good run has. */
+    /** Detects livelock. Many times the number of tasks in the busiest time slice of a healthy run. */
     private static final int MAX_TASKS_PER_SLICE = 500_000;
 
-    /** How many members are preferred as leaders, more or less. */
+    /** The share of members that get a non-default leader priority. */
     private static final int PREFERRED_PER_MILLE = 300;
 
     private final SimulationOptions options;
@@ -90,7 +90,7 @@ final class Run implements Cluster.Host {
         drawing = new Drawing(world, trace);
         reached = new Reached(drawing::situation);
         int preferred =
-                plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // a leader is a matter of elections alone otherwise
+                plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // without faults, only elections choose the leader
         cluster = new Cluster(world, preferred, plan.olderPerMille(), history, this, reached, this::violated);
         load = load(test);
         faults = new Faults(world, cluster, history, drawing, plan.workload().readsByLease());
@@ -119,10 +119,10 @@ final class Run implements Cluster.Host {
                 : new ProgramLoad<>(world, cluster, plan.workload(), operations, test);
     }
 
-    /** So fast that all that members have stored is read several times in a run. */
+    /** High enough that each member scrubs all its data several times per run. */
     private static final int SCRUB_BYTES_PER_SECOND = 16 << 20;
 
-    /** Where logs are compacted segments are small, so that there is something to drop. */
+    /** Runs that compact the log use small segments, so that compaction has segments to delete. */
     private static RaftOptions memberOptions(Plan plan) {
         RaftOptions options = Raft.options()
                 .electionTimeout(Duration.ofMillis(plan.electionTimeoutMs()))
@@ -132,7 +132,7 @@ final class Run implements Cluster.Host {
         return rate == 0 ? options : options.snapshotBytesPerSecond(rate);
     }
 
-    /** The first thing that was found stays: what follows may be its consequence. */
+    /** Keeps only the first violation, because later ones may be its consequences. */
     private void violated(Violation found) {
         if (violation == null) {
             violation = found;
@@ -148,7 +148,7 @@ final class Run implements Cluster.Host {
         } catch (Violation found) {
             violated(found);
         } catch (RuntimeException | StackOverflowError broken) {
-            violated(new Violation("Simulation", "something let an exception out: " + broken, broken));
+            violated(new Violation("Simulation", "uncaught exception: " + broken, broken));
         }
         Violation found = violation;
         if (found != null) {
@@ -173,15 +173,15 @@ final class Run implements Cluster.Host {
                 fingerprint.hash());
     }
 
-    // The parts of a run
+    // Phases of a run
 
     private void grow() {
         cluster.found();
         while (cluster.standings().size() < plan.members()) {
-            await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster grows");
+            await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to add its next member");
             cluster.join(false);
         }
-        await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster has grown");
+        await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to reach its planned size");
     }
 
     private void breakThings() {
@@ -202,21 +202,21 @@ final class Run implements Cluster.Host {
         pass(AFTERMATH_NANOS);
         cluster.guideTheLost();
         load.stop();
-        await(this::isSettled, SETTLE_NANOS, "everything is healed, and all have the same log");
+        await(this::isSettled, SETTLE_NANOS, "all members to have the same log after the faults were healed");
         List<CompletableFuture<?>> probes = load.probes(cluster.running());
         await(
                 () -> probes.stream().allMatch(CompletableFuture::isDone) && isSettled(),
                 SETTLE_NANOS,
-                "everything is healed, and each member and client appends and reads");
+                "every member and client to append and read after the faults were healed");
         probes.forEach(Run::hasSucceeded);
-        await(this::isQuiet, SETTLE_NANOS, "nothing piles up any more");
+        await(this::isQuiet, SETTLE_NANOS, "the task and network queues to drain");
     }
 
     private static void hasSucceeded(CompletableFuture<?> probe) {
         try {
             probe.join();
         } catch (CompletionException | CancellationException e) {
-            throw new Violation("Liveness", "everything is healed, and a caller still gets " + e.getMessage(), e);
+            throw new Violation("Liveness", "a call failed after all faults were healed: " + e.getMessage(), e);
         }
     }
 
@@ -244,15 +244,15 @@ final class Run implements Cluster.Host {
         try {
             stored = member.stored();
         } catch (IOException e) {
-            throw new Violation("SameLog", member + " can't read its log: " + e.getMessage(), e);
+            throw new Violation("SameLog", member + " cannot read its log: " + e.getMessage(), e);
         }
         List<LogEntry> committed = history.committed();
         if (!stored.equals(committed.subList((int) member.baseIndex(), committed.size()))) {
-            throw new Violation("SameLog", member + " has something else on disk than what is committed");
+            throw new Violation("SameLog", member + " has a log on disk that differs from the committed log");
         }
     }
 
-    // How far it is
+    // Progress checks
 
     private boolean isSettled() {
         cluster.down().forEach(cluster::start);
@@ -272,7 +272,7 @@ final class Run implements Cluster.Host {
             MemberHistory known = history.on(machine);
             if (member == null
                     || known == null
-                    || known.durable().size() != last) { // others may commit without its disk
+                    || known.durable().size() != last) { // the others can commit before this member has written the entries
                 return false;
             }
             Status status = member.status();
@@ -293,14 +293,14 @@ final class Run implements Cluster.Host {
 
     // Time
 
-    /** Lets time pass until something is so; it must be within a bound. */
+    /** Advances virtual time until the condition holds. Reports a liveness violation after the timeout. */
     private void await(BooleanSupplier condition, long withinNanos, String what) {
         long end = world.nowNanos() + withinNanos;
         while (!condition.getAsBoolean()) {
             if (world.nowNanos() >= end) {
                 throw new Violation(
                         "Liveness",
-                        "not within " + withinNanos / SECOND + " s after " + what + " would be possible; now "
+                        "timed out after " + withinNanos / SECOND + " s waiting for " + what + "; current state: "
                                 + describe());
             }
             pass(SLICE_NANOS);
@@ -326,7 +326,8 @@ final class Run implements Cluster.Host {
             world.time().runNext();
             check();
             if (++tasks > MAX_TASKS_PER_SLICE) {
-                throw new Violation("Liveness", "time stands still: there is always something more to do at once");
+                throw new Violation("Liveness",
+                        "livelock: tasks keep scheduling further tasks, so virtual time does not advance");
             }
         }
         world.time().runFor(end - world.nowNanos());
@@ -355,10 +356,10 @@ final class Run implements Cluster.Host {
         });
         String misplaced = cluster.misplaced();
         text.append(misplaced == null ? "" : misplaced + "; ");
-        return text + "committed up to " + history.committedIndex() + ", " + load.open() + " operations open";
+        return text + "committed up to " + history.committedIndex() + ", " + load.open() + " operations pending";
     }
 
-    // What becomes of machines
+    // Machine lifecycle callbacks
 
     @Override
     public void started(Machine machine, LocalMember member, Executor executor) {
@@ -384,7 +385,7 @@ final class Run implements Cluster.Host {
         drawing.happened(machine, what);
     }
 
-    /** Counts how often somebody else became leader. */
+    /** Counts leader changes. */
     private static final class LeaderCount implements Observer {
         private static final int TERMS_AT_LEAST = 15;
 
@@ -396,12 +397,16 @@ final class Run implements Cluster.Host {
             return Math.max(0, leaders - 1);
         }
 
-        /** Elections come of faults, and of nothing else: with pre-vote and stickiness there are fewer than faults. */
+        /**
+         * Checks that only faults cause elections. With pre-vote and leader stickiness, there are fewer elections than
+         * faults.
+         */
         void check(int faults) {
             int most = TERMS_AT_LEAST + faults * 3 / 2;
             if (lastTerm > most) {
                 throw new Violation(
-                        "StableLeadership", "after " + faults + " faults the term is " + lastTerm + ", above " + most);
+                        "StableLeadership", "too many elections: after " + faults + " faults the term is "
+                                + lastTerm + ", above the limit of " + most);
             }
         }
 

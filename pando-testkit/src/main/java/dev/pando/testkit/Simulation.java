@@ -5,11 +5,17 @@ import dev.pando.testkit.trace.Trace;
 import java.util.Arrays;
 import java.util.List;
 
-/** A whole cluster in one thread: one seed decides all of it, and the same seed gives the same run, to the byte. */
+/**
+ * Runs a whole cluster in one thread on virtual time. The seed determines everything, so the same seed and options
+ * always reproduce the same run exactly.
+ */
 public final class Simulation {
     private Simulation() {}
 
-    /** The names of the rare situations that a long run with this log must reach now and then, or it proves little. */
+    /**
+     * Returns the names of the rare situations that can occur with this use of the log. A long series of runs should
+     * reach each of them; otherwise its coverage is weak.
+     */
     public static List<String> situations(LogUse use) {
         return Arrays.stream(Situation.values())
                 .filter(situation -> situation.comesAboutWith(use))
@@ -17,17 +23,20 @@ public final class Simulation {
                 .toList();
     }
 
-    /** Runs one seed. Never throws for what the run finds: {@link SimulationResult#violation} says it. */
+    /** Runs one seed. A failed check is reported in {@link SimulationResult#violation}, never thrown. */
     public static SimulationResult run(SimulationOptions options, long seed) {
         return run(options, seed, Trace.NONE);
     }
 
-    /** As {@link #run(SimulationOptions, long)}, and tells the trace all that happens. */
+    /** Like {@link #run(SimulationOptions, long)}, and reports every event to {@code trace}. */
     public static SimulationResult run(SimulationOptions options, long seed, Trace trace) {
         return new Run(options, seed, trace, null).run();
     }
 
-    /** As above, with a program of yours on every machine instead of the built-in map and its clients. */
+    /**
+     * Like {@link #run(SimulationOptions, long, Trace)}, but runs your application on every machine instead of the
+     * built-in map and its clients.
+     */
     public static SimulationResult run(SimulationOptions options, long seed, Trace trace, ProgramUnderTest<?> program) {
         return new Run(options, seed, trace, program).run();
     }

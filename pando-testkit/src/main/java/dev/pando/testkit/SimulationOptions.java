@@ -6,17 +6,18 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Within which bounds a seed draws its run. Immutable: each method gives a changed copy.
+ * The bounds within which a seed generates a run. Immutable: each setter returns a modified copy.
  *
- * @param minMembers the smallest cluster that is grown before the faults begin, 1 or more
- * @param maxMembers the largest, 9 or less
- * @param faultTime how long the faults go on, in virtual time
- * @param maxOperationsPerSecond what clients ask for, all together, per second of virtual time; a seed draws half of it
- *     or more
- * @param faults the kinds that a seed may draw
- * @param often of these the kinds that most seeds draw, and that come more often than others; none by default
- * @param logUse whose the log is
- * @param plan changes to the plan that the seed draws, to make a failing run smaller
+ * @param minMembers the minimum cluster size before faults begin, at least 1
+ * @param maxMembers the maximum cluster size before faults begin, at most 9
+ * @param faultTime how long faults are injected, in virtual time
+ * @param maxOperationsPerSecond the maximum total rate of client operations per virtual second; each seed uses at least
+ *     half of it
+ * @param faults the kinds of fault that a seed may enable
+ * @param often the kinds among {@code faults} that most seeds enable and that occur more often than the others; empty
+ *     by default
+ * @param logUse whether state machines or the application consume the log
+ * @param plan limits on the generated plan, used to shrink a failing run
  */
 public record SimulationOptions(
         int minMembers,
@@ -28,20 +29,21 @@ public record SimulationOptions(
         LogUse logUse,
         PlanLimits plan) {
 
-    /** What {@code pando sim} runs by default: such seeds count. */
+    /** The defaults of {@code pando sim}, chosen so that runs satisfy {@link SimulationResult#counts}. */
     public static final SimulationOptions DEFAULT = new SimulationOptions(
             1, 5, Duration.ofSeconds(30), 170, EnumSet.allOf(FaultKind.class), Set.of(), LogUse.ANY, PlanLimits.NONE);
 
     public SimulationOptions {
         if (minMembers < 1 || maxMembers > 9 || minMembers > maxMembers) {
             throw new IllegalArgumentException(
-                    "A cluster has 1 to 9 members, not " + minMembers + " to " + maxMembers + ".");
+                    "The cluster size must be a range within 1 to 9 members, but was " + minMembers + " to "
+                            + maxMembers + ".");
         }
         if (faultTime.isNegative() || faultTime.compareTo(Duration.ofHours(24)) > 0) {
-            throw new IllegalArgumentException("Faults go on for 0 to 24 hours, not " + faultTime + ".");
+            throw new IllegalArgumentException("The fault time must be 0 to 24 hours, but was " + faultTime + ".");
         }
         if (maxOperationsPerSecond < 1) {
-            throw new IllegalArgumentException("Clients ask for 1 operation a second or more.");
+            throw new IllegalArgumentException("The operation rate must be at least 1 per second.");
         }
         faults = copyOf(faults);
         often = copyOf(often);

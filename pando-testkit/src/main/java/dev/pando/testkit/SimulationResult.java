@@ -5,18 +5,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one run went.
+ * The result of one simulation run.
  *
- * @param seed that decided everything
- * @param violation what was not as it must be, null if nothing
- * @param members how many there were at the start
- * @param virtualNanos how much virtual time has passed
- * @param operations of clients, that have ended with a known outcome
- * @param leaderChanges how often somebody else became leader
- * @param plannedFaults how many faults the plan had
- * @param faults how many came about, by {@link FaultKind}'s name
- * @param reached how often each rare situation came about, by its name
- * @param traceHash of all that happened, in order: the same for the same seed, on every machine
+ * @param seed the seed that determined the run
+ * @param violation the first failed check, or null if the run passed
+ * @param members the initial number of members
+ * @param virtualNanos the elapsed virtual time
+ * @param operations the number of client operations that ended with a known outcome
+ * @param leaderChanges how often leadership moved to a different member
+ * @param plannedFaults the number of faults in the plan
+ * @param faults the number of injected faults, by {@link FaultKind} name
+ * @param reached how often each rare situation occurred, by name
+ * @param traceHash a hash of all events in order; the same seed gives the same hash on every computer
  */
 public record SimulationResult(
         long seed,
@@ -36,8 +36,8 @@ public record SimulationResult(
     }
 
     /**
-     * Whether the run was one that says something: at least 30 virtual seconds, 1,000 completed operations, 10 faults
-     * of 3 kinds, and one change of leader.
+     * Returns whether the run was substantial enough to count as a test: at least 30 virtual seconds, 1,000 completed
+     * operations, 10 faults of 3 kinds, and one leader change.
      */
     public boolean counts() {
         int faultsInAll = faults.values().stream().mapToInt(Integer::intValue).sum();

@@ -2,7 +2,7 @@ package dev.pando.testkit;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something is not as it must be: a broken invariant, a history that no correct cluster gives, or no progress. */
+/** A failed check: a broken invariant, a client history that no correct cluster can produce, or a lack of progress. */
 public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1L;
 
@@ -10,8 +10,10 @@ public final class Violation extends AssertionError {
     private final String detail;
 
     /**
-     * @param what which check has failed, by name
-     * @param detail one sentence: what was seen, and what should have been
+     * Creates a violation.
+     *
+     * @param what the name of the failed check
+     * @param detail one sentence that says what was observed and what was expected
      */
     public Violation(String what, String detail) {
         super(what + ": " + detail);
@@ -19,19 +21,19 @@ public final class Violation extends AssertionError {
         this.detail = detail;
     }
 
-    /** As above, found by what was thrown. */
+    /** Creates a violation that was detected through the exception {@code cause}. */
     public Violation(String what, String detail, @Nullable Throwable cause) {
         super(what + ": " + detail, cause);
         this.what = what;
         this.detail = detail;
     }
 
-    /** Which check has failed, by name. */
+    /** Returns the name of the failed check. */
     public String what() {
         return what;
     }
 
-    /** One sentence for a person. */
+    /** Returns a one-sentence description of the failure. */
     public String detail() {
         return detail;
     }

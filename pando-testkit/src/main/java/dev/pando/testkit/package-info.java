@@ -1,4 +1,7 @@
-/** The simulator: whole members in one thread, on virtual time, under a seed. Begin with {@link Simulation}. */
+/**
+ * A deterministic simulator that runs complete members in one thread, on virtual time, from a seed. Start with
+ * {@link Simulation}.
+ */
 @NullMarked
 package dev.pando.testkit;
 

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What members are asked to do to their cluster, and whether what they answer is so. */
+/** Sends admin operations to members and checks that their responses are truthful. */
 public final class Administration {
-    /** No leader puts off what it was asked for as long as that. */
+    /** An upper bound on how long a leader can delay an admin operation. */
     private static final long LATE_NANOS = 10_000_000_000L;
 
     private final Cluster cluster;
@@ -32,13 +32,13 @@ public final class Administration {
     private final LongSupplier nowNanos;
     private final List<Asked> open = new ArrayList<>();
 
-    /** Until then a change of several members that somebody was asked for may be made, although nobody has said so. */
+    /** Until this time, a requested reconfiguration may still take effect even though no response confirmed it. */
     private long mayChangeUntilNanos;
 
-    /** Who was asked for the last of them. */
+    /** The machine that received the latest reconfiguration request. */
     private @Nullable Machine reconfiguring;
 
-    /** Somebody who waits for an answer, as long as its process runs. */
+    /** A request that is pending until it completes or its member stops. */
     private record Asked(Machine machine, LocalMember member, CompletableFuture<?> answer) {
         boolean isOver() {
             return answer.isDone() || machine.member() != member;
@@ -52,16 +52,16 @@ public final class Administration {
         this.onViolation = onViolation;
     }
 
-    /** Whether a member that runs has yet to answer something. */
+    /** Returns whether a running member has an admin operation in flight. */
     public boolean isUnderWay() {
         open.removeIf(Asked::isOver);
         return !open.isEmpty();
     }
 
     /**
-     * Asks a member to have leadership handed over.
+     * Asks a member to transfer leadership.
      *
-     * @param target null for anybody
+     * @param target the new leader, or null for any member
      */
     public void transfer(Machine asked, @Nullable MemberHistory target) {
         LocalMember member = asked.member();
@@ -77,12 +77,12 @@ public final class Administration {
             if (failure == null && target != null && target.lastLedTerm() < term) {
                 onViolation.accept(new Violation(
                         "TransferIsSeen",
-                        asked + " says that " + target + " leads, which has not led since term " + term));
+                        asked + " reports that " + target + " is the leader, but it has not led since term " + term));
             }
         });
     }
 
-    /** Asks a member that runs to have another one removed; the answer never comes if its process ends before. */
+    /** Asks a running member to remove another. The future never completes if the asked process ends first. */
     public CompletableFuture<Void> remove(Machine asked, MemberId victim) {
         LocalMember member = Objects.requireNonNull(asked.member());
         CompletableFuture<Void> answer = member.removeAsync(victim);
@@ -92,7 +92,7 @@ public final class Administration {
             if (failure == null && cluster.committedConfiguration().contains(victim)) {
                 onViolation.accept(new Violation(
                         "RemovedIsCommitted",
-                        asked + " says that " + victim.brief() + " was removed, but it is in the committed "
+                        asked + " reports that " + victim.brief() + " was removed, but it is in the committed "
                                 + cluster.committedConfiguration()));
             }
         });
@@ -100,9 +100,9 @@ public final class Administration {
     }
 
     /**
-     * Asks a member that runs to change several; the answer never comes if its process ends before.
+     * Asks a running member to change several members at once. The future never completes if its process ends first.
      *
-     * @param wanted promotions, demotions and removals
+     * @param wanted the promotions, demotions and removals
      */
     public CompletableFuture<Void> reconfigure(Machine asked, Reconfiguration wanted) {
         LocalMember member = Objects.requireNonNull(asked.member());
@@ -118,22 +118,22 @@ public final class Administration {
             if (failure == null && !isCommitted(wanted, before)) {
                 onViolation.accept(new Violation(
                         "ReconfiguredIsCommitted",
-                        asked + " says that it is done: " + wanted + ", but no"
-                                + " configuration that is committed is like that; the last is "
+                        asked + " reports success for " + wanted
+                                + ", but no committed configuration matches it; the latest is "
                                 + cluster.committedConfiguration()));
             }
         });
         return answer;
     }
 
-    /** A process is gone: what it was asked for may be made all the same. */
+    /** Notes that a process ended. A reconfiguration that it received may still take effect. */
     void ended(Machine machine) {
         if (machine == reconfiguring && mayChangeUntilNanos == Long.MAX_VALUE) {
             mayChangeUntilNanos = nowNanos.getAsLong() + LATE_NANOS;
         }
     }
 
-    /** Whether several members may yet be changed by what somebody was asked for. */
+    /** Returns whether a requested reconfiguration may still take effect. */
     boolean mayChange() {
         return nowNanos.getAsLong() < mayChangeUntilNanos;
     }
@@ -146,7 +146,7 @@ public final class Administration {
                 .orElse(0);
     }
 
-    /** Whether a committed configuration, from this index on, is as it is wanted; later ones may be otherwise. */
+    /** Returns whether any committed configuration from this index on has the changes. Later ones may undo them. */
     private boolean isCommitted(Reconfiguration wanted, long fromIndex) {
         return history.committed().stream()
                 .filter(entry -> entry.kind() == EntryKind.CONFIG && entry.index() >= fromIndex)
@@ -166,11 +166,12 @@ public final class Administration {
     private void checkFailure(Machine asked, @Nullable Throwable failure) {
         if (failure != null && !(failure instanceof RaftException)) {
             onViolation.accept(
-                    new Violation("Program", asked + " was asked something, and failed: " + failure, failure));
+                    new Violation("Program", asked + " failed an admin operation with an unexpected exception: "
+                            + failure, failure));
         }
     }
 
-    /** Members that never come back and belong to the cluster all the same, as far as is committed. */
+    /** Returns the members that will never return but are still in the committed configuration. */
     public List<MemberId> lost() {
         return history.members().stream()
                 .filter(member -> isLost(cluster.standings().get(member.machine())))

@@ -44,11 +44,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a run: starts them, brings them back, lets them join and leave, and judges how each ends. A member that
- * stops, or does not start, for a reason that no fault explains is a violation.
+ * Manages the members of a run: starts and restarts them, makes them join and leave, and checks why each one stops. It
+ * is a violation if a member stops or fails to start for a reason that no fault explains.
  */
 public final class Cluster implements Machine.Owner {
-    /** So long users wait for a leader before they do what members say. */
+    /** How long the simulated operator waits for a leader before upgrading members as they advise. */
     private static final long PATIENCE_NANOS = 15_000_000_000L;
 
     private final World world;
@@ -64,42 +64,44 @@ public final class Cluster implements Machine.Owner {
     private final Disks disks;
     private final Map<Machine, Standing> standings = new LinkedHashMap<>();
 
-    /** Whoever asked to leave, or was to be removed, may find itself removed later, even if that was refused. */
+    /** Machines whose removal was ever requested. The removal may take effect later even if the request failed. */
     private final Set<Machine> mayBeRemoved = new LinkedHashSet<>();
 
-    /** Those that are to be removed, with who was asked to, until it answers. */
+    /** Maps each machine being removed to the machine that received the request, until that request completes. */
     private final Map<Machine, Machine> expelled = new LinkedHashMap<>();
 
-    /** How machines get their members in, where that is not as voters in nobody's place. */
+    /** The join settings of each machine that was added through a join or a replacement. */
     private final Map<Machine, Admission> admissions = new LinkedHashMap<>();
 
-    /** Whose members joined as read replicas, or were to become some; all others are voters in the end. */
+    /** Machines that joined as read replicas or were asked to become one. All others must end up as voters. */
     private final Set<Machine> mayBeReplicas = new LinkedHashSet<>();
 
-    /** When somebody led last, as far as somebody has looked. */
+    /** The last time at which a leader was observed. */
     private long ledNanos = Long.MAX_VALUE;
 
-    /** Where machines' members were told to find others when they were last started. */
+    /** The addresses of other members that each machine was given at its last start. */
     private final Map<Machine, List<String>> hints = new LinkedHashMap<>();
 
-    /** Runs programs beside members. */
+    /** Receives member lifecycle events, and runs applications next to the members. */
     public interface Host {
-        /** A member runs. */
+        /** Called when a member has started. */
         void started(Machine machine, LocalMember member, Executor executor);
 
-        /** Its process is gone. */
+        /** Called when a machine's process has ended. */
         void ended(Machine machine);
 
-        /** Its member has stopped by itself; its process is still there. */
+        /** Called when a member has stopped by itself while its process keeps running. */
         void stopped(Machine machine);
 
-        /** Something happened to a machine, for whoever draws it. */
+        /** Reports an event on a machine for the trace. */
         void noted(Machine machine, String what);
     }
 
     /**
-     * @param preferredPerMille how many members are preferred as leaders, more or less
-     * @param olderPerMille how many starts are of an older version; 0 if there is one version alone
+     * Creates an empty cluster.
+     *
+     * @param preferredPerMille how many of 1,000 members get a raised leader priority
+     * @param olderPerMille how many of 1,000 starts use the older version; 0 if there is only one version
      */
     public Cluster(
             World world,
@@ -122,22 +124,22 @@ public final class Cluster implements Machine.Owner {
         this.versions = new Versions(olderPerMille, world.dice("versions of starts"));
     }
 
-    /** How far it may still be harmed. */
+    /** Returns the tracker that decides which further faults the cluster can survive. */
     public Margin margin() {
         return margin;
     }
 
-    /** What is wrong with its machines' disks. */
+    /** Returns the tracker of injected disk faults. */
     public Disks disks() {
         return disks;
     }
 
-    /** What its members are asked to do to it. */
+    /** Returns the sender of admin operations. */
     public Administration administration() {
         return administration;
     }
 
-    /** All machines that ever had a member, with what they are now. */
+    /** Returns every machine that ever had a member, with its current status. */
     public Map<Machine, Standing> standings() {
         return standings;
     }
@@ -149,21 +151,21 @@ public final class Cluster implements Machine.Owner {
                 .toList();
     }
 
-    /** Machines on which a member runs. */
+    /** Returns the machines with a running member. */
     public List<Machine> running() {
         return standings.keySet().stream()
                 .filter(machine -> machine.member() != null)
                 .toList();
     }
 
-    /** Machines on which a member runs, and those of clients. */
+    /** Returns the machines with a running member or client. */
     public List<Machine> everybody() {
         return world.machines().stream()
                 .filter(machine -> standings.containsKey(machine) ? machine.member() != null : machine.isUp())
                 .toList();
     }
 
-    /** Machines whose member is down, and comes back. */
+    /** Returns the machines whose member is down and will be restarted. */
     public List<Machine> down() {
         return standings.entrySet().stream()
                 .filter(entry -> entry.getKey().member() == null
@@ -172,7 +174,7 @@ public final class Cluster implements Machine.Owner {
                 .toList();
     }
 
-    /** The machine whose member leads, by the latest term; null if nobody does. */
+    /** Returns the machine of the leader with the highest term, or null if there is no leader. */
     public @Nullable Machine leader() {
         MemberHistory latest = null;
         for (MemberHistory member : history.members()) {
@@ -188,14 +190,14 @@ public final class Cluster implements Machine.Owner {
         return running().stream().anyMatch(machine -> !machine.isReady());
     }
 
-    // What is done to it
+    // Operations on the cluster
 
-    /** The first member. */
+    /** Bootstraps the cluster with its first member. */
     public void found() {
         start(newMachine());
     }
 
-    /** A new member, on a new machine. */
+    /** Adds a new member on a new machine. */
     public Machine join(boolean isReplica) {
         Machine machine = newMachine();
         admissions.put(machine, new Admission(List.of(), isReplica, null));
@@ -214,7 +216,7 @@ public final class Cluster implements Machine.Owner {
         return machine;
     }
 
-    /** Starts a member where none runs: anew, or from what its disk has. */
+    /** Starts the machine's member, new or from its existing data, unless it is already running. */
     public void start(Machine machine) {
         Standing standing = standings.get(machine);
         if (machine.isUp() && machine.member() == null && !machine.isMending()) {
@@ -240,8 +242,8 @@ public final class Cluster implements Machine.Owner {
     }
 
     /**
-     * In the end: whoever runs an older version is given the newer one. In some runs only if the cluster has left the older one behind;
-     * otherwise it has to go on with both.
+     * Upgrades the members that run the older version, at the end of a run. Some runs do so only if the cluster's
+     * protocol level requires it; otherwise the cluster must keep working with both versions.
      */
     public void upgrade() {
         boolean isLeftBehind = hasLeftOlderBehind() || isDividedByLevel();
@@ -255,8 +257,9 @@ public final class Cluster implements Machine.Owner {
     }
 
     /**
-     * Of an even number, half may have a raise in their logs that is not committed, and the others have gone back: these can't take it, nor
-     * be elected by those. Members say so, and nothing else helps.
+     * Detects a cluster that is split by protocol level. With an even number of members, half may have an uncommitted
+     * level increase in their logs while the others have been downgraded. The downgraded members can neither accept
+     * that entry nor win the votes of the first half. Members report this, and only an upgrade resolves it.
      */
     private boolean isDividedByLevel() {
         if (leader() != null || ledNanos == Long.MAX_VALUE) {
@@ -280,7 +283,7 @@ public final class Cluster implements Machine.Owner {
         }
     }
 
-    /** Whether the protocol level is what all members know, where all of them run. */
+    /** Returns whether the protocol level is the highest that all members support. Always true if some are down. */
     public boolean isLevelRaised() {
         Configuration committed = committedConfiguration();
         List<Machine> members = running().stream()
@@ -292,8 +295,9 @@ public final class Cluster implements Machine.Owner {
     }
 
     /**
-     * Starts anew, and tells where the others are by now, whoever can't find them any more: it does not belong to the cluster
-     * (yet, or any more, which it has not heard), so that nobody connects to it, and all whom it knows have moved.
+     * Restarts, with current addresses, each member that can no longer find the cluster. This happens when it is not in
+     * the configuration (not yet added, or removed without knowing), so that no member connects to it, and all members
+     * that it knows have moved.
      */
     public void guideTheLost() {
         Configuration committed = committedConfiguration();
@@ -307,12 +311,12 @@ public final class Cluster implements Machine.Owner {
                 tellAnew(machine);
             }
         }
-        // The same goes for whoever has its log mended.
+        // The same applies to members whose log is being repaired.
         world.machines().stream().filter(Machine::isMending).forEach(this::tellAnew);
     }
 
     private void tellAnew(Machine machine) {
-        host.noted(machine, "is told where the others are");
+        host.noted(machine, "is restarted with current member addresses");
         machine.kill();
         start(machine);
     }
@@ -328,7 +332,7 @@ public final class Cluster implements Machine.Owner {
         return Objects.requireNonNull(machine.member());
     }
 
-    /** Of those who can let it in, or can be asked where the others are. */
+    /** Returns the addresses of the members that can admit the joiner or tell it where the others are. */
     private List<String> addresses(Machine joiner) {
         List<String> addresses = new ArrayList<>();
         for (Map.Entry<Machine, Standing> entry : standings.entrySet()) {
@@ -339,13 +343,13 @@ public final class Cluster implements Machine.Owner {
         return addresses.isEmpty() ? List.of(joiner.address()) : addresses;
     }
 
-    /** A machine that loses its data, and is never seen again. */
+    /** Wipes a machine's data. The machine never returns. */
     public void wipe(Machine machine) {
         loseData(machine);
         lose(machine);
     }
 
-    /** A machine that loses its data, on which a new member takes the place of the one that was there. */
+    /** Wipes a machine's data and starts a new member on it that replaces the old one. */
     public void replace(Machine machine) {
         MemberId lost = Objects.requireNonNull(machine.member()).self().id();
         loseData(machine);
@@ -355,7 +359,7 @@ public final class Cluster implements Machine.Owner {
         start(machine);
     }
 
-    /** Its process ends; the next one is reached at another address. */
+    /** Ends the machine's process and changes its address for the next start. */
     public void move(Machine machine, boolean isCrash) {
         if (isCrash) {
             machine.crash();
@@ -366,13 +370,13 @@ public final class Cluster implements Machine.Owner {
         margin.moved(machine);
     }
 
-    /** Whether the member that runs there has taken the place of another one. */
+    /** Returns whether the machine's member replaced an earlier one. */
     public boolean isReplacement(Machine machine) {
         Admission admission = admissions.get(machine);
         return admission != null && admission.replaced() != null;
     }
 
-    /** Its member is not to come back under its name. */
+    /** Wipes the disk and checks that the member cannot resume under its old identity. */
     private void loseData(Machine machine) {
         machine.kill();
         machine.disk().wipe();
@@ -380,12 +384,13 @@ public final class Cluster implements Machine.Owner {
         RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, List.of());
         if (!(refusal instanceof InvalidDataException)) {
             onViolation.accept(
-                    new Violation("EmptyStorage", machine + " was wiped, and resumed as if nothing were: " + refusal));
+                    new Violation("EmptyStorage", machine
+                            + " was wiped, but resuming did not fail with InvalidDataException: " + refusal));
         }
         reached.reached(Situation.MEMBER_REPLACED);
     }
 
-    /** A machine that goes down and stays so; its member is never seen again. */
+    /** Crashes a machine permanently. */
     public void bury(Machine machine) {
         machine.crash();
         standings.put(machine, Standing.DEAD);
@@ -399,24 +404,24 @@ public final class Cluster implements Machine.Owner {
         host.noted(machine, "is lost");
     }
 
-    /** Its member asks to leave. */
+    /** Makes the machine's member request to leave. */
     public void leave(Machine machine) {
         LocalMember member = machine.member();
         if (member == null) {
             return;
         }
         leaves(machine);
-        expelled.remove(machine); // it is leaving as long as it asks for that, whatever another one is answered
+        expelled.remove(machine); // its own request now decides whether it is leaving, not a removal by another member
         member.leaveAsync().whenComplete((done, failure) -> {
             if (failure == null) {
                 left(machine);
             } else if (standings.get(machine) == Standing.LEAVING && machine.member() == member) {
-                standings.put(machine, Standing.MEMBER); // it could not, and goes on
+                standings.put(machine, Standing.MEMBER); // leaving failed, so it stays a member
             }
         });
     }
 
-    /** Another one is asked to remove its member, which is not asked; it hears of it, and stops. */
+    /** Asks another member to remove this machine's member, which stops when it learns of the removal. */
     public void expel(Machine machine, Machine asked) {
         LocalMember victim = machine.member();
         if (victim != null && asked.member() != null) {
@@ -425,10 +430,10 @@ public final class Cluster implements Machine.Owner {
     }
 
     /**
-     * Somebody is asked to change several members at once.
+     * Asks a member to change several members at once.
      *
-     * @param demoted voters that are to become read replicas
-     * @param victim one that is removed, null if nobody is
+     * @param demoted the voters to turn into read replicas
+     * @param victim the member to remove, or null for none
      */
     public void reconfigure(Machine asked, Reconfiguration wanted, Set<Machine> demoted, @Nullable Machine victim) {
         mayBeReplicas.addAll(demoted);
@@ -444,12 +449,15 @@ public final class Cluster implements Machine.Owner {
         answer.whenComplete((done, failure) -> {
             boolean isOpen = expelled.remove(machine, asked);
             if (isOpen && failure != null && standings.get(machine) == Standing.LEAVING) {
-                standings.put(machine, Standing.MEMBER); // it goes on, for now at least
+                standings.put(machine, Standing.MEMBER); // it stays a member, at least for now
             }
         });
     }
 
-    /** Whoever was asked to remove them is gone, and whether it did is unknown: they ask for it themselves. */
+    /**
+     * The member that received these removal requests is gone and the outcome is unknown, so the targets now request to
+     * leave themselves.
+     */
     private void expulsionsEnd(Machine asked) {
         List<Machine> victims = expelled.keySet().stream()
                 .filter(machine -> expelled.get(machine) == asked)
@@ -468,19 +476,19 @@ public final class Cluster implements Machine.Owner {
     }
 
     /**
-     * In the end: who is meant to belong to the cluster does, as a voter or read replica, and knows the others, by what is
-     * committed. Says what is not so; null if nothing is.
+     * Checks at the end of a run that every intended member is in the committed configuration with the right role, and
+     * knows the voters. Returns a description of the first mismatch, or null.
      */
     public @Nullable String misplaced() {
         Configuration committed = committedConfiguration();
         for (Machine machine : with(Standing.MEMBER)) {
             LocalMember member = machine.member();
             if (member == null || !isInPlace(machine, committed, member.self())) {
-                return machine + " is not what it is meant to be";
+                return machine + " does not have its intended role or address";
             }
             if (!ids(member.roster().voters())
                     .equals(committed.voters().stream().map(Server::id).collect(toSet()))) {
-                return machine + " takes others for voters: " + member.roster();
+                return machine + " has the wrong voters: " + member.roster();
             }
         }
         return null;
@@ -505,7 +513,7 @@ public final class Cluster implements Machine.Owner {
                 .orElse(Configuration.EMPTY);
     }
 
-    /** Whoever is said to have left does not belong to the cluster any more, by what is committed. */
+    /** Records that a member has left, and checks that it is no longer in the committed configuration. */
     private void left(Machine machine) {
         standings.put(machine, Standing.LEFT);
         host.noted(machine, "has left");
@@ -513,27 +521,28 @@ public final class Cluster implements Machine.Owner {
         for (MemberHistory member : history.members()) {
             if (member.machine() == machine && committed.contains(member.id())) {
                 onViolation.accept(new Violation(
-                        "LeftIsCommitted", machine + " takes itself for gone, but is in the committed " + committed));
+                        "LeftIsCommitted", machine + " reports that it has left, but it is in the committed "
+                                + committed));
             }
         }
     }
 
-    /** Whether a removal of its member that was asked for, whenever that was, may have come about, or may yet. */
+    /** Returns whether a removal of this member was ever requested, and so may have taken effect or still may. */
     boolean mayBeRemoved(Machine machine) {
         return mayBeRemoved.contains(machine);
     }
 
-    /** Called now and then: whose disk has failed has to stop, and may not just have been told. */
+    /** Checks that each member whose disk failed has stopped, allowing time for it to notice. Called periodically. */
     public void checkThatFailedDisksStopMembers(long patienceNanos) {
         for (Machine machine : running()) {
             if (disks.isFailureOverdue(machine, world.nowNanos(), patienceNanos)) {
                 onViolation.accept(new Violation(
-                        "FailStop", machine + " goes on although a write or sync of its disk has failed"));
+                        "FailStop", machine + " is still running although a write or fsync on its disk failed"));
             }
         }
     }
 
-    // What becomes of its machines
+    // Machine lifecycle callbacks
 
     @Override
     public CoreObserver witness(Machine machine) {
@@ -583,21 +592,24 @@ public final class Cluster implements Machine.Owner {
                 && cause instanceof StorageFailedException
                 && cause.getCause() instanceof CorruptLogException) {
             reached.reached(Situation.DAMAGE_FOUND);
-            world.time().schedule(0, () -> start(machine)); // not from within its own end
+            world.time().schedule(0, () -> start(machine)); // deferred, so as not to restart inside the stop callback
         } else if (cause instanceof StorageFailedException && cause.getCause() instanceof StorageFullException) {
-            onViolation.accept(new Violation("RoomIsWaitedFor", machine + " has stopped for want of room", cause));
+            onViolation.accept(new Violation("RoomIsWaitedFor", machine + " stopped because its disk is full", cause));
         } else if (cause instanceof StorageFailedException
                 && disks.hasTrouble(machine)
                 && !(cause.getCause() instanceof RuntimeException)) {
             reached.reached(Situation.STORAGE_FAILED);
             host.noted(machine, "stops: its storage failed");
         } else if (cause != null || !mayBeRemoved.contains(machine)) {
-            String why = cause == null ? "for no reason" : String.valueOf(cause.getMessage());
+            String why = cause == null ? "no cause was reported" : String.valueOf(cause.getMessage());
             onViolation.accept(new Violation("MembersGoOn", machine + " has stopped: " + why, cause));
         }
     }
 
-    /** The cluster has left its version behind, and it was told so: by its own log, or by others whom it has asked for something. */
+    /**
+     * Returns whether the member failed because the cluster's protocol level is too new for its version, as reported by
+     * its own log or by other members.
+     */
     private boolean isTooOld(Machine machine, @Nullable Throwable cause) {
         return versions.isOlder(machine)
                 && cause instanceof RaftException
@@ -611,13 +623,13 @@ public final class Cluster implements Machine.Owner {
         }
     }
 
-    /** Others have told it so: it must be true for good. */
+    /** Upgrades a member that was told its version is too old, after checking that the new level is committed. */
     private void leftBehind(Machine machine) {
         if (!hasLeftOlderBehind()) {
             onViolation.accept(new Violation(
-                    "RaiseIsCommitted", machine + " is told of a new protocol level, which is not committed"));
+                    "RaiseIsCommitted", machine + " was told of a new protocol level that is not committed"));
         }
-        world.time().schedule(0, () -> upgrade(machine)); // not from within its own end
+        world.time().schedule(0, () -> upgrade(machine)); // deferred, so as not to restart inside the stop callback
     }
 
     private void refused(Machine machine, RaftException refusal) {
@@ -638,20 +650,20 @@ public final class Cluster implements Machine.Owner {
             mend(machine, refusal);
         } else if (!disks.hasTrouble(machine)) {
             onViolation.accept(
-                    new Violation("MembersComeBack", machine + " does not start: " + refusal.getMessage(), refusal));
+                    new Violation("MembersComeBack", machine + " failed to start: " + refusal.getMessage(), refusal));
         }
     }
 
-    /** The others have what is damaged there, and have to be able to help. */
+    /** Repairs a corrupt member from its peers, which have the data and must be able to supply it. */
     private void mend(Machine machine, RaftException refusal) {
         if (!MemberBootstrap.isMendable(refusal)) {
             onViolation.accept(new Violation(
                     "MembersComeBack",
-                    machine + " is damaged, and asks nobody for help: " + refusal.getMessage(),
+                    machine + " is corrupt, but does not try to repair from its peers: " + refusal.getMessage(),
                     refusal));
             return;
         }
-        host.noted(machine, "has its log mended");
+        host.noted(machine, "repairs its log");
         machine.mend(addresses(machine), failure -> {
             if (failure == null) {
                 reached.reached(
@@ -666,21 +678,21 @@ public final class Cluster implements Machine.Owner {
                 start(machine);
             } else if (failure instanceof RemovedException || isHopeless(failure)) {
                 lose(machine);
-            } else if (!disks.isFull(machine)) { // otherwise it is started when there is room
+            } else if (!disks.isFull(machine)) { // otherwise it is restarted when disk space is available
                 onViolation.accept(new Violation(
                         "MembersComeBack",
-                        machine + " is damaged, and nobody could help: " + failure.getMessage(),
+                        machine + " is corrupt, and repair from its peers failed: " + failure.getMessage(),
                         failure));
             }
         });
     }
 
-    /** Two things are damaged at once that make up for each other. */
+    /** Returns whether two things are corrupt at once, each of which is needed to recover the other. */
     private static boolean isHopeless(Throwable failure) {
         return String.valueOf(failure.getMessage()).contains("term and vote are lost, and so is the log's end");
     }
 
-    /** It was removed, its disk knows, and it crashed before anybody heard of it. */
+    /** Detects a member that recorded its removal on disk and crashed before reporting it. */
     private boolean hasLeft(Machine machine, RaftException refusal) {
         boolean isGone = mayBeRemoved.contains(machine)
                 && String.valueOf(refusal.getMessage()).contains("was removed from its cluster");
@@ -697,6 +709,6 @@ public final class Cluster implements Machine.Owner {
         onViolation.accept(
                 cause instanceof Violation violation
                         ? violation
-                        : new Violation("Program", "on " + machine + " it failed: " + cause, cause));
+                        : new Violation("Program", "a task on " + machine + " threw " + cause, cause));
     }
 }

@@ -8,42 +8,45 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What is wrong with machines' disks, as far as it excuses what their members do. */
+/** Tracks injected disk faults, in order to decide whether they explain a member's failure. */
 public final class Disks {
     private final ClusterHistory history;
 
-    /** A write or sync fails there, or there is no room, since the member last started well: it may stop, and comes back. */
+    /**
+     * Machines with a failing or full disk since their member last started successfully. The member may stop, and is
+     * then restarted.
+     */
     private final Set<Machine> failing = new HashSet<>();
 
     private final Set<Machine> full = new HashSet<>();
 
     /**
-     * How often something that is stored there was damaged, less how often that was mended: the member may stop, and may refuse to start for good. Not there if
-     * nothing is.
+     * The number of unrepaired corruptions on each machine; absent if there are none. The member may stop, and may
+     * permanently refuse to start.
      */
     private final Map<Machine, Integer> damages = new HashMap<>();
 
     private final Set<Machine> onceDamaged = new HashSet<>();
 
-    /** Snapshots that were damaged, the last of which may still be used. */
+    /** The corrupted snapshot files, the latest of which may still be in use. */
     private final Map<Machine, Set<Path>> damagedSnapshots = new HashMap<>();
 
-    /** Where nothing but snapshots is damaged. */
+    /** Machines on which only snapshots are corrupt. */
     private final Set<Machine> snapshotsAlone = new HashSet<>();
 
-    /** Since when a disk has failed, as far as somebody has looked. */
+    /** When each disk failure was first observed. */
     private final Map<Machine, Long> failedSince = new HashMap<>();
 
     Disks(ClusterHistory history) {
         this.history = history;
     }
 
-    /** A write, sync or read of it is about to fail. */
+    /** Records that a write, fsync or read on the machine is about to fail. */
     public void noteFailing(Machine machine) {
         failing.add(machine);
     }
 
-    /** It has no more room, or has again. */
+    /** Records that the machine's disk is full, or has space again. */
     public void noteFull(Machine machine, boolean isFull) {
         if (isFull) {
             full.add(machine);
@@ -57,7 +60,7 @@ public final class Disks {
         return full.contains(machine);
     }
 
-    /** A file that is stored there is about to be damaged. */
+    /** Records that a file on the machine is about to be corrupted. */
     public void noteDamage(Machine machine, Path file) {
         history.suspect(machine);
         onceDamaged.add(machine);
@@ -73,7 +76,10 @@ public final class Disks {
         return damages.containsKey(machine);
     }
 
-    /** Whether something was. A crash may bring back a damaged file that was of no use any more, and had been deleted. */
+    /**
+     * Returns whether the machine ever had corruption. A crash can bring back an obsolete corrupt file that had been
+     * deleted.
+     */
     boolean wasDamaged(Machine machine) {
         return onceDamaged.contains(machine);
     }
@@ -82,7 +88,7 @@ public final class Disks {
         return failing.contains(machine) || hasDamage(machine);
     }
 
-    /** Its member runs. */
+    /** Called when the machine's member has started. */
     void started(Machine machine) {
         if (!full.contains(machine)) {
             failing.remove(machine);
@@ -93,13 +99,13 @@ public final class Disks {
         failedSince.remove(machine);
     }
 
-    /** Its log was mended before its member ran, which does not look into snapshots. */
+    /** Called after a startup repair of the log, which does not check snapshots. */
     void mended(Machine machine) {
         snapshotsAlone.add(machine);
         lookForSnapshots(machine);
     }
 
-    /** Where nothing else is damaged: nobody need notice that another snapshot has taken the place of a damaged one. */
+    /** If only snapshots are corrupt, checks which still exist: a corrupt one can be replaced without any event. */
     private void lookForSnapshots(Machine machine) {
         if (snapshotsAlone.contains(machine)) {
             Set<Path> left = damagedSnapshots.computeIfAbsent(machine, m -> new HashSet<>());
@@ -118,17 +124,17 @@ public final class Disks {
         }
     }
 
-    /** Something was mended while the member ran. Where more was damaged than that, it may be in the same file, or nobody has come upon it yet. */
+    /** Called after one online repair. Any further corruption may be in the same file, or not yet detected. */
     void mendedOne(Machine machine) {
         damages.computeIfPresent(machine, (m, count) -> count - 1);
         lookWhetherWhole(machine);
     }
 
-    /** Whether it has failed so long ago that the member must have stopped; to be asked now and then. */
+    /** Returns whether the disk failed so long ago that the member must have stopped. Call it periodically. */
     boolean isFailureOverdue(Machine machine, long nowNanos, long patienceNanos) {
         lookForSnapshots(machine);
         Path failed = machine.disk().failed();
-        // A segment that is being prepared holds nothing yet: that it failed shows with the next write.
+        // A segment that is being preallocated holds no data yet, so its failure only surfaces at the next write.
         if (failed == null || failed.toString().endsWith(".new")) {
             failedSince.remove(machine);
             return false;

@@ -13,12 +13,17 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How far a cluster may still be harmed: a quorum of whatever anybody goes by must be able to come back. */
+/**
+ * Decides which further faults the cluster can survive. Every configuration that any member may act on must keep a
+ * quorum that can come back.
+ */
 public final class Margin {
     private final Cluster cluster;
     private final ClusterHistory history;
 
-    /** What clients know of the cluster from outside: one of them at least stays, or clients could be away for too long. */
+    /**
+     * The machines whose addresses clients were given. At least one must stay, or clients could be cut off too long.
+     */
     private final Set<Machine> known = new LinkedHashSet<>();
 
     Margin(Cluster cluster, ClusterHistory history) {
@@ -26,7 +31,7 @@ public final class Margin {
         this.history = history;
     }
 
-    /** One of those that run now stays, so that clients who know no others find the cluster whenever they look. */
+    /** Guarantees that one of the running machines stays, so that clients that know only these can find the cluster. */
     public void keepOneOfThese() {
         known.addAll(cluster.running());
     }
@@ -35,7 +40,7 @@ public final class Margin {
         return known.contains(machine) && known.stream().noneMatch(other -> other != machine && isToStay(other));
     }
 
-    /** A removal that nobody said anything of may yet come about. */
+    /** Returns whether the machine is certain to stay. An unconfirmed removal may still take effect. */
     private boolean isToStay(Machine machine) {
         return cluster.standings().get(machine) == Standing.MEMBER
                 && !cluster.mayBeRemoved(machine)
@@ -43,8 +48,8 @@ public final class Margin {
     }
 
     /**
-     * Whether one more member may lose its data for good: each configuration that somebody may act on must keep a quorum
-     * without those that are lost.
+     * Returns whether this member may lose its data permanently. Every configuration that a member may act on must keep
+     * a quorum without the lost members.
      */
     public boolean maySpare(Machine machine) {
         if (isChanging() || machine.member() == null || isLastKnown(machine)) {
@@ -53,17 +58,17 @@ public final class Margin {
         return configurations().stream().allMatch(configuration -> keepsQuorum(configuration, machine));
     }
 
-    /** Whether a member may go to another address: clients have to find one where it was. */
+    /** Returns whether a member may change its address. One address known to clients must remain valid. */
     public boolean mayMove(Machine machine) {
         return !isLastKnown(machine);
     }
 
-    /** It can't be found any more where it was. */
+    /** Records that the machine is no longer at the address that clients know. */
     void moved(Machine machine) {
         known.remove(machine);
     }
 
-    /** Lets some of those that are down stay so for ever, as long as the others are a quorum. */
+    /** Keeps some of the stopped machines down permanently, as long as the rest form a quorum. */
     public void buryMinority(Dice dice) {
         for (Machine machine : cluster.down()) {
             boolean isSpare = cluster.with(Standing.LEAVING).isEmpty()
@@ -76,7 +81,7 @@ public final class Margin {
         }
     }
 
-    /** All that anybody may act upon, now or when it comes back. */
+    /** Returns every configuration that a member may act on, now or after a restart. */
     private List<Configuration> configurations() {
         List<Configuration> configurations = new ArrayList<>();
         configurations.add(cluster.committedConfiguration());
@@ -94,24 +99,24 @@ public final class Margin {
         return configurations;
     }
 
-    /** Who belongs to it is about to be something else. */
+    /** Returns whether a membership change is in progress or may still take effect. */
     private boolean isChanging() {
         return !cluster.with(Standing.LEAVING).isEmpty()
                 || cluster.isSettling()
                 || cluster.administration().mayChange();
     }
 
-    /** Whether a member may leave, counting those that never come back. */
+    /** Returns whether a member may leave, given the members that will never return. */
     public boolean mayLeave(Machine machine) {
         return mayChange(machine, Set.of(), List.of());
     }
 
     /**
-     * Whether those who are voters then and come back are a quorum.
+     * Returns whether the voters that can still come back form a quorum after this change.
      *
-     * @param leaving who leaves, null if nobody does
-     * @param demoted voters that become read replicas
-     * @param promoted read replicas that become voters
+     * @param leaving the member that leaves, or null for none
+     * @param demoted the voters that become read replicas
+     * @param promoted the read replicas that become voters
      */
     public boolean mayChange(@Nullable Machine leaving, Set<Machine> demoted, List<Server> promoted) {
         if (isChanging() || (leaving != null && (leaving.member() == null || isLastKnown(leaving)))) {
@@ -132,7 +137,7 @@ public final class Margin {
         return keepsMajority(voters, null);
     }
 
-    /** In joint consensus a majority of each half is needed (§4.3). */
+    /** Joint consensus needs a majority of both the old and the new voters (§4.3). */
     private boolean keepsQuorum(Configuration configuration, Machine lost) {
         return keepsMajority(configuration.voters(), lost)
                 && (!configuration.isJoint() || keepsMajority(configuration.outgoing(), lost));
@@ -147,7 +152,7 @@ public final class Margin {
         return alive > voters.size() / 2;
     }
 
-    /** A machine may have a new member by now. */
+    /** Checks the member as well as its machine, which may have a new member by now. */
     private boolean isLost(MemberHistory member) {
         Standing standing = cluster.standings().getOrDefault(member.machine(), Standing.LOST);
         return standing == Standing.LOST

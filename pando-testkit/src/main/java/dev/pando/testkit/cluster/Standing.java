@@ -1,15 +1,15 @@
 package dev.pando.testkit.cluster;
 
-/** What a machine is to the cluster. */
+/** A machine's membership status in the simulated cluster. */
 public enum Standing {
-    /** Its member belongs to the cluster, or is on its way in; if it is down it will come back. */
+    /** The member is in the cluster or is joining. If it is down, it will be restarted. */
     MEMBER,
-    /** Its member has asked to leave, or another was asked to remove it, and it has not heard yet that it has left. */
+    /** The member has asked to leave or is being removed, and has not yet learned that it has left. */
     LEAVING,
-    /** Its member has left. */
+    /** The member has left. */
     LEFT,
-    /** Its data is gone for good: its member never comes back, and still belongs to the cluster. */
+    /** The data is permanently lost. The member never returns, but is still in the configuration. */
     LOST,
-    /** It is down, and stays so. */
+    /** The machine is permanently down. */
     DEAD
 }

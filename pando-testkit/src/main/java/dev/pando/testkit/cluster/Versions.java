@@ -7,8 +7,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Of which version members are: an older one, or one that knows a protocol level more (D15). In such a run they begin with the older one;
- * each later start may be of either, until all of them are upgraded, or whoever holds out is left alone.
+ * Simulates rolling upgrades between an older version and one that supports one more protocol level. Members first
+ * start with the older version. Each later start may use either, until the run ends by upgrading all of them or by
+ * leaving the remaining older ones as they are.
  */
 final class Versions {
     private static final int OLDER = ProtocolLevel.HIGHEST;
@@ -17,22 +18,26 @@ final class Versions {
     private final int olderPerMille;
     private final Dice dice;
 
-    /** Whose users have learned that the cluster has left the older version behind. */
+    /** Machines that are permanently upgraded, because the cluster no longer supports the older version. */
     private final Set<Machine> upgraded = new LinkedHashSet<>();
 
     private boolean isOver;
 
-    /** Whether nobody stays with the older version in the end. */
+    /** Whether all members are upgraded at the end of the run. */
     private final boolean isForAll;
 
-    /** @param olderPerMille how many of 1,000 starts are of the older version; 0 if there is but one version */
+    /**
+     * Creates the version chooser.
+     *
+     * @param olderPerMille how many of 1,000 starts use the older version; 0 if there is only one version
+     */
     Versions(int olderPerMille, Dice dice) {
         this.olderPerMille = olderPerMille;
         this.dice = dice;
         this.isForAll = dice.happens(700);
     }
 
-    /** A member is about to be started. */
+    /** Chooses the version for a member that is about to start. */
     void choose(Machine machine) {
         if (olderPerMille == 0 || isOver) {
             return;
@@ -41,24 +46,24 @@ final class Versions {
         machine.setHighestLevel(isOlder && !upgraded.contains(machine) ? OLDER : NEWER);
     }
 
-    /** Whether it does not know all that there is. */
+    /** Returns whether the machine runs the older version in a mixed-version run. */
     boolean isOlder(Machine machine) {
         return olderPerMille > 0 && machine.highestLevel() == OLDER;
     }
 
-    /** From its next start on it is of the newer version, whatever happens. */
+    /** Makes the machine use the newer version for all future starts. */
     void upgrade(Machine machine) {
         upgraded.add(machine);
         machine.setHighestLevel(NEWER);
     }
 
-    /** From now on nobody goes back. Whether nobody stays with the older version either. */
+    /** Ends downgrades, and returns whether all members should now be upgraded. */
     boolean settle() {
         isOver = true;
         return isForAll;
     }
 
-    /** Whether those of the older version can't take part any more. */
+    /** Returns whether this protocol level excludes members of the older version. */
     static boolean leavesOlderBehind(int clusterLevel) {
         return clusterLevel > OLDER;
     }

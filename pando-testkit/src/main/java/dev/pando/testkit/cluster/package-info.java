@@ -1,4 +1,4 @@
-/** The members of a run: who runs, who may be harmed, and what becomes of them. */
+/** Manages the members of a run: their lifecycle, and which faults the cluster can survive. */
 @NullMarked
 package dev.pando.testkit.cluster;
 

@@ -1,8 +1,8 @@
 package dev.pando.testkit.explore;
 
 /**
- * What can happen to one member, as a number: a kind and an argument. The same action on the same member always comes to
- * the same, which is what makes it worth a number.
+ * Encodes an action on one member as an int: a kind and an argument. The same action on the same member state always
+ * has the same result, so results can be cached by this number.
  */
 final class Action {
     private static final int ARGUMENT_BITS = 26;
@@ -11,32 +11,37 @@ final class Action {
     private Action() {}
 
     enum Kind {
-        /** A message comes; which one. */
+        /** A message is delivered. The argument is the message's number. */
         DELIVER,
-        /** The same, after the member has heard from nobody for an election timeout. */
+        /** Like {@link #DELIVER}, after the member has received nothing for an election timeout. */
         DELIVER_LATE,
-        /** An election timeout passes, and the member campaigns. A leader that nobody answered steps down first. */
+        /**
+         * An election timeout passes and the member campaigns. A leader that received no responses steps down first.
+         */
         CAMPAIGN,
-        /** A heartbeat falls due. */
+        /** A heartbeat is due. */
         HEARTBEAT,
         PROPOSE,
-        /** A member could not be reached; which one. */
+        /** Another member is reported unreachable. The argument is that member. */
         UNREACHABLE,
-        /** The disk has done what it was asked for; how many of the oldest writes. */
+        /** The disk completes pending writes. The argument is how many, oldest first. */
         FINISH_WRITES,
         FINISH_LOAD,
-        /** A snapshot is taken, and the log dropped up to there. */
+        /** The member takes a snapshot and compacts its log up to it. */
         COMPACT,
-        /** A snapshot comes from somebody; the number of the log that it stands for. */
+        /** A fetched snapshot arrives. The argument is the number of the log that it covers. */
         FETCH,
-        /** Everything that is not durable is lost; how much of the oldest write was (see {@link MemberStep#torn}). */
+        /**
+         * The member crashes and loses all non-durable state. The argument says how much of the oldest pending write
+         * survives (see {@link MemberStep#crash}).
+         */
         CRASH,
         FOUND,
-        /** Which member. */
+        /** Adds a learner. The argument is the member to add. */
         ADD_LEARNER,
-        /** Which member. */
+        /** Removes a member. The argument is the member to remove. */
         REMOVE,
-        /** Two at once; which pair of members. */
+        /** Removes two members at once. The argument is the pair. */
         REMOVE_TWO,
         /** The first of a pair becomes a voter, and the second is removed. */
         SWAP,
@@ -44,12 +49,12 @@ final class Action {
         EXCHANGE
     }
 
-    @SuppressWarnings("EnumOrdinal") // packed into a number that no file and no other process sees
+    @SuppressWarnings("EnumOrdinal") // only used in memory, never persisted or sent
     static int of(Kind kind, int argument) {
         return kind.ordinal() << ARGUMENT_BITS | argument;
     }
 
-    /** An argument that names two members, in order. */
+    /** Encodes an ordered pair of members as one argument. */
     static int pair(int first, int second) {
         return first * Bounds.MOST_MEMBERS + second;
     }

@@ -1,27 +1,29 @@
 package dev.pando.testkit.explore;
 
 /**
- * How far an exploration goes. Within its bounds it leaves nothing out.
+ * The bounds of an exploration, within which it is exhaustive.
  *
- * @param start where it begins
- * @param network what may become of messages
- * @param members how many there are, 1 to 5
- * @param terms how many terms there may be beyond those of the start; in each of them, everybody may campaign
- * @param entries how many entries are proposed, on whoever leads
- * @param crashes how often a member crashes and starts again
- * @param losses how often a leader is told that a member could not be reached: what was under way may be lost, or late
- * @param heartbeats how often a heartbeat falls due
- * @param changes how often a change of one member is begun
- * @param jointChanges how often a change of two voters at once is begun
- * @param compactions how often a member takes a snapshot and drops its log up to there; whoever knows less to be committed may
- *     fetch that at any time
- * @param campaigns how often members campaign in all; 15 for as often as {@code terms} allows, which is no bound of pre-votes
- * @param window how many requests with entries a leader sends ahead to each member
- * @param bytesPerRequest of entries; 1 for one entry in each request
- * @param isDiskSlow whether anything may happen while a disk writes; otherwise a member that has asked its disk for
- *     something does nothing else until it is written, or it crashes
- * @param preVote whether members ask before they campaign
- * @param maxStates to give up at
+ * @param start the initial state
+ * @param network the delivery guarantees of the network
+ * @param members the number of members, 1 to 5
+ * @param terms the number of terms allowed beyond the initial one; every member may campaign in each
+ * @param entries the number of entries proposed, on any leader
+ * @param crashes the number of times a member crashes and restarts
+ * @param losses the number of times a leader is told that a member is unreachable, so that messages in flight may be
+ *     lost or late
+ * @param heartbeats the number of heartbeats
+ * @param changes the number of single-member configuration changes started
+ * @param jointChanges the number of changes of two voters at once started
+ * @param compactions the number of times a member takes a snapshot and compacts its log; any member with a lower commit
+ *     index may fetch that snapshot at any time
+ * @param campaigns the total number of campaigns; 15 means as many as {@code terms} allows, which does not bound
+ *     pre-votes
+ * @param window the number of append requests with entries that a leader may have in flight to each member
+ * @param bytesPerRequest the limit on entry bytes per request; 1 means one entry per request
+ * @param isDiskSlow whether other events may happen during a disk write; if false, a member with a pending disk
+ *     operation does nothing else until the operation completes or the member crashes
+ * @param preVote whether members run a pre-vote before campaigning
+ * @param maxStates the number of states at which the exploration stops
  */
 public record Bounds(
         Start start,
@@ -43,10 +45,10 @@ public record Bounds(
         int maxStates) {
     static final int MOST_MEMBERS = 5;
 
-    /** What is counted has 4 bits in a state. */
+    /** The largest bound: each counter has 4 bits in a state. */
     static final int MOST = 15;
 
-    /** Three voters, and nothing yet that may happen but messages and writes. */
+    /** Three voters, with no events allowed except message deliveries and disk writes. */
     public static final Bounds NONE = new Bounds(
             Start.FORMED,
             Network.UNORDERED,
@@ -68,21 +70,25 @@ public record Bounds(
 
     public Bounds {
         if (members < 1 || members > MOST_MEMBERS) {
-            throw new IllegalArgumentException("1 to 5 members can be explored, not " + members + ".");
+            throw new IllegalArgumentException("The number of members to explore must be 1 to 5, but was " + members
+                    + ".");
         }
         for (int count :
                 new int[] {terms, entries, crashes, losses, heartbeats, changes, jointChanges, compactions, campaigns
                 }) {
             if (count < 0 || count > MOST) {
-                throw new IllegalArgumentException("A bound is 0 to " + MOST + ", not " + count + ".");
+                throw new IllegalArgumentException("Each bound must be 0 to " + MOST + ", but one was " + count
+                        + ".");
             }
         }
         if (preVote && campaigns == MOST) {
             throw new IllegalArgumentException(
-                    "Members may ask for pre-votes for ever: say how often they campaign in all.");
+                    "Pre-votes can repeat indefinitely, so pre-vote requires a limit on the number of "
+                            + "campaigns.");
         }
         if (start == Start.UNEQUAL_LOGS && members != 3) {
-            throw new IllegalArgumentException("Unequal logs are those of 3 members, not of " + members + ".");
+            throw new IllegalArgumentException("Starting with unequal logs requires 3 members, but the bounds have "
+                    + members + ".");
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.pando.testkit.explore;
 
-/** What has been used of the bounds, with 4 bits each in a number. */
-@SuppressWarnings("EnumOrdinal") // places in a number that no file and no other process sees
+/** The counters that track how much of each bound has been used, packed into an int with 4 bits each. */
+@SuppressWarnings("EnumOrdinal") // bit positions that are only used in memory, never persisted or sent
 enum Budget {
     ENTRIES,
     CRASHES,
@@ -31,7 +31,7 @@ enum Budget {
         return ((used >>> (BITS * ordinal())) & ((1 << BITS) - 1)) < limit(bounds);
     }
 
-    /** What is never used up is not counted, or equal states would differ. */
+    /** Counts one use. Unlimited budgets are not counted, because otherwise equal states would differ. */
     int use(int used, Bounds bounds) {
         boolean isEndless = this == CAMPAIGNS && limit(bounds) == Bounds.MOST;
         return isEndless ? used : used + (1 << (BITS * ordinal()));

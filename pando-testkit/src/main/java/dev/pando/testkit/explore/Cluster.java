@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Who there is, by which numbers they go, and how they begin. */
+/** The explored cluster: its members, their numbers and their initial states. */
 final class Cluster {
     private static final long GROUP = 7;
     private static final int MUCH = 1 << 30;
@@ -41,7 +41,7 @@ final class Cluster {
         return new Server(id(member), "host" + (member + 1) + ":1");
     }
 
-    /** The latest term that anybody is in at the start. */
+    /** Returns the highest term of any member in the initial state. */
     private long firstTerm() {
         return switch (bounds.start()) {
             case BLANK -> 0;
@@ -51,12 +51,12 @@ final class Cluster {
         };
     }
 
-    /** The latest term that anybody may come to be in. */
+    /** Returns the highest term that any member may reach. */
     long lastTerm() {
         return firstTerm() + bounds.terms();
     }
 
-    /** A member starts with what is on its disk. */
+    /** Starts a member from the contents of its disk. */
     RaftCore start(MemberId self, Disk disk) {
         return new RaftCore(options, GROUP, self, disk.hardState(), disk.stored(logs), MemberStep.RANDOM_SEED);
     }
@@ -70,7 +70,10 @@ final class Cluster {
         return members;
     }
 
-    /** It started an election timeout ago, and votes by now; those that crash later do not, at first. */
+    /**
+     * Advances a new core by an election timeout so that it grants votes. A member restarted after a crash does not
+     * grant them at first.
+     */
     private RaftCore settled(RaftCore started) {
         RaftCore core = started;
         for (int i = 0; i < options.electionTicks() && !isAlone(core); i++) {
@@ -80,7 +83,7 @@ final class Cluster {
         return core;
     }
 
-    /** Such a one campaigns at once. */
+    /** Returns whether the member is the only voter, which campaigns immediately. */
     private static boolean isAlone(RaftCore core) {
         Configuration configuration = core.configuration().configuration();
         return configuration.voters().size() == 1 && configuration.isVoter(core.self());
@@ -102,7 +105,7 @@ final class Cluster {
         };
     }
 
-    /** What is committed at the start. */
+    /** Returns the log that is committed in the initial state. */
     int committed() {
         return bounds.start() == Start.BLANK ? Logs.EMPTY : logs.append(Logs.EMPTY, configuration());
     }

@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The way to a violation, gone once more: only fingerprints were kept of it. Members may be called otherwise than when it
- * was found.
+ * Reconstructs the path to a violation by replaying it, since only fingerprints of its states were stored. Member names
+ * may be permuted relative to the original path.
  */
 final class Counterexample {
     private final Model model;
@@ -26,7 +26,7 @@ final class Counterexample {
         next = new World(model.cluster.bounds.members());
     }
 
-    /** A line for each step; the last one is the violation that some step from {@code state} is. */
+    /** Returns one line per step. The last line is the violation caused by a step from {@code state}. */
     List<String> trace(int state) {
         Deque<Integer> way = new ArrayDeque<>();
         for (int at = state; visited.parent(at) != Visited.NONE; at = visited.parent(at)) {
@@ -52,12 +52,12 @@ final class Counterexample {
             }
         });
         if (!isFound[0]) {
-            throw new IllegalStateException("The way to the violation was lost after " + trace);
+            throw new IllegalStateException("Could not reconstruct the path to the violation after " + trace);
         }
         world.set(next);
     }
 
-    /** The step that fails either can't be computed, or is no good in this world. */
+    /** Finds the failing step, which either throws when computed or violates a property in this world. */
     private void fail() {
         try {
             model.successors.forEach(

@@ -15,7 +15,7 @@ import dev.pando.core.message.Message.VoteResponse;
 import dev.pando.testkit.Violation;
 import java.util.List;
 
-/** Says in a line what has happened. The members are A, B, C and so on. */
+/** Formats each step of a counterexample as one line. Members are named A, B, C and so on. */
 final class Description {
     private final Model model;
 
@@ -23,7 +23,7 @@ final class Description {
         this.model = model;
     }
 
-    /** A step: what happens, what the member is then, and what it says. */
+    /** Describes a step: the action, the member's resulting state and the messages that it sends. */
     String of(int actor, int action, LocalStep step) {
         Member member = model.locals.get(step.next());
         HardState durable = member.disk.hardState();
@@ -55,24 +55,26 @@ final class Description {
         return "VIOLATED: " + violation.what() + ": " + violation.detail();
     }
 
-    /** What happens to a member. */
+    /** Describes an action on a member. */
     String of(int actor, int action) {
         int argument = Action.argument(action);
         String what =
                 switch (Action.kind(action)) {
-                    case DELIVER -> "takes " + of(model.messages.get(argument));
+                    case DELIVER -> "receives " + of(model.messages.get(argument));
                     case DELIVER_LATE ->
-                        "hears nothing for an election timeout and takes " + of(model.messages.get(argument));
-                    case CAMPAIGN -> "hears nothing for long and campaigns";
-                    case HEARTBEAT -> "owes a heartbeat";
+                        "receives nothing for an election timeout, then receives "
+                                + of(model.messages.get(argument));
+                    case CAMPAIGN -> "times out and campaigns";
+                    case HEARTBEAT -> "is due to send a heartbeat";
                     case PROPOSE -> "is asked to append";
-                    case UNREACHABLE -> "hears that " + name(argument) + " could not be reached";
-                    case FINISH_WRITES -> "has written" + (argument == 1 ? "" : " " + argument + " times");
+                    case UNREACHABLE -> "is told that " + name(argument) + " is unreachable";
+                    case FINISH_WRITES -> "completes a disk write"
+                            + (argument == 1 ? "" : " " + argument + " times");
                     case FINISH_LOAD -> "has read entries from disk";
-                    case COMPACT -> "takes a snapshot and drops its log up to there";
+                    case COMPACT -> "takes a snapshot and compacts its log";
                     case FETCH -> "has fetched a snapshot of " + model.cluster.logs.describe(argument);
-                    case CRASH -> "crashes" + torn(argument) + " and starts again";
-                    case FOUND -> "is asked to found the cluster";
+                    case CRASH -> "crashes" + torn(argument) + " and restarts";
+                    case FOUND -> "is asked to bootstrap the cluster";
                     case ADD_LEARNER -> "is asked to add " + name(argument);
                     case REMOVE -> "is asked to remove " + name(argument);
                     case REMOVE_TWO ->
@@ -90,8 +92,8 @@ final class Description {
     private static String torn(int torn) {
         return switch (torn) {
             case 0 -> "";
-            case 1 -> " when it has written term and vote";
-            default -> " when it has written " + (torn - 2) + " entries";
+            case 1 -> " after writing its term and vote";
+            default -> " after writing " + (torn - 2) + " entries";
         };
     }
 

@@ -15,16 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is durable of one member.
+ * The durable state of one member.
  *
- * @param log a number of {@link Logs}
- * @param log a number of {@link Logs}; with what was dropped, which only the properties see
- * @param commitIndex the hint that was written
- * @param base up to where the log was dropped; a snapshot covers just that
+ * @param log the log's number in {@link Logs}; includes the compacted prefix, which only property checks see
+ * @param commitIndex the stored commit index hint
+ * @param base the index up to which the log is compacted, which is exactly what the snapshot covers
  */
 record Disk(HardState hardState, int log, long commitIndex, int base) {
 
-    /** Nothing was dropped. */
+    /** Creates a disk with an uncompacted log. */
     Disk(HardState hardState, int log, long commitIndex) {
         this(hardState, log, commitIndex, 0);
     }
@@ -34,12 +33,12 @@ record Disk(HardState hardState, int log, long commitIndex, int base) {
                 .withEntries(logs, write, persist, persist.entries().size());
     }
 
-    /** Up to an index that is committed. */
+    /** Compacts the log up to a committed index. */
     Disk compacted(int index) {
         return new Disk(hardState, log, Math.max(commitIndex, index), index);
     }
 
-    /** Term and vote come first, with a sync of their own. */
+    /** Writes the term and vote, which come first and have their own fsync. */
     Disk withHardState(Persist persist) {
         HardState next = persist.hardState();
         if (next == null) {
@@ -49,12 +48,13 @@ record Disk(HardState hardState, int log, long commitIndex, int base) {
         boolean isForward = next.term() > hardState.term()
                 || (next.term() == hardState.term() && (vote == null || vote.equals(next.vote())));
         if (!isForward) {
-            throw new Violation("TermAndVoteNeverGoBack", "They go from " + hardState + " to " + next + ".");
+            throw new Violation("TermAndVoteNeverGoBack", "The term and vote go back from " + hardState + " to "
+                    + next + ".");
         }
         return new Disk(next, log, commitIndex, base);
     }
 
-    /** The restart and the cut, and then the first {@code count} entries. */
+    /** Applies the log restart and truncation, then appends the first {@code count} entries. */
     Disk withEntries(Logs logs, Write write, Persist persist, int count) {
         boolean isRestart = persist.restart() != null;
         int before = isRestart ? write.covered() : log;
@@ -63,7 +63,8 @@ record Disk(HardState hardState, int log, long commitIndex, int base) {
         if (!entries.isEmpty() && entries.get(0).index() != logs.length(kept) + 1L) {
             throw new Violation(
                     "LogWithoutGaps",
-                    "It goes on at " + (logs.length(kept) + 1) + ", not with " + entries.get(0) + ".");
+                    "The next index is " + (logs.length(kept) + 1) + ", but the appended entry is " + entries.get(0)
+                            + ".");
         }
         return new Disk(
                 hardState,
@@ -72,7 +73,7 @@ record Disk(HardState hardState, int log, long commitIndex, int base) {
                 isRestart ? logs.length(before) : base);
     }
 
-    /** What a member finds when it starts. */
+    /** Returns the log as the member reads it at startup. */
     StoredLog stored(Logs logs) {
         List<TermRun> runs = new ArrayList<>();
         List<ConfigurationAt> configurations = new ArrayList<>();

@@ -4,7 +4,10 @@ import dev.pando.testkit.Violation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Explores every order of events within {@link Bounds}, breadth first, so that what it finds has a shortest way. */
+/**
+ * A model checker that explores every order of events within the given {@link Bounds}. The search is breadth-first, so
+ * a counterexample is as short as possible.
+ */
 public final class Exploration {
     private static final int STATES_PER_PROGRESS = 1 << 18;
 
@@ -18,7 +21,7 @@ public final class Exploration {
     private long steps;
     private int depth;
 
-    /** The state that is gone on from. */
+    /** The number of the state being expanded. */
     private int current;
 
     private Exploration(Bounds bounds, ExplorationListener listener) {
@@ -28,7 +31,7 @@ public final class Exploration {
         after = new World(bounds.members());
     }
 
-    /** Explores until nothing is left, something is wrong, or there are too many states. */
+    /** Explores until all states are visited, a property is violated, or the state limit is reached. */
     public static ExplorationResult run(Bounds bounds, ExplorationListener listener) {
         return new Exploration(bounds, listener).run();
     }

@@ -1,17 +1,17 @@
 package dev.pando.testkit.explore;
 
-/** Is told how an exploration gets on. */
+/** Receives progress reports from an exploration. */
 @FunctionalInterface
 public interface ExplorationListener {
-    /** Takes no notice. */
+    /** A listener that ignores all reports. */
     ExplorationListener NONE = (depth, states, waiting) -> {};
 
     /**
-     * Called after each depth, and now and then within one.
+     * Called after each depth, and periodically within a depth.
      *
-     * @param depth steps from the start
-     * @param states found so far
-     * @param waiting how many of them were not gone on from yet
+     * @param depth the number of steps from the initial state
+     * @param states the number of states found so far
+     * @param waiting the number of those states that have not been expanded yet
      */
     void progress(int depth, long states, long waiting);
 }

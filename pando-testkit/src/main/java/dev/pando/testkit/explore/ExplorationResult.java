@@ -5,17 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an exploration came to. The same for the same bounds, each time.
+ * The result of an exploration. The same bounds always give the same result.
  *
- * @param bounds within which it went
- * @param states found, where states that differ in nothing but what the members are called are one
- * @param worlds the same, each counted for itself
- * @param steps taken; most lead to a state that was found before
- * @param memberStates in how many states the members were seen, each for itself
- * @param depth how many steps the furthest state is from the start; with a violation, where that is
- * @param isExhaustive whether nothing within the bounds was left out
- * @param violation what was not as it must be, null if nothing
- * @param trace one of the shortest ways to the violation, a line for each step; empty without one
+ * @param bounds the bounds that were explored
+ * @param states the number of states found, counting states that differ only in member names as one
+ * @param worlds the number of states found, counting such symmetric states separately
+ * @param steps the number of transitions taken; most lead to a known state
+ * @param memberStates the number of distinct states of individual members
+ * @param depth the number of steps from the initial state to the furthest state, or to the violation if there is one
+ * @param isExhaustive whether every state within the bounds was explored
+ * @param violation the violated property, or null if there is none
+ * @param trace a shortest path to the violation, one line per step; empty if there is no violation
  */
 public record ExplorationResult(
         Bounds bounds,
@@ -33,8 +33,8 @@ public record ExplorationResult(
     }
 
     /**
-     * How likely it is at most that two states were taken for one, since states are told apart by 64 bits: one state was
-     * left out then, and what only it leads to.
+     * Returns an upper bound on the probability that two states had the same 64-bit fingerprint. After a collision, one
+     * state and the states reachable only through it are not explored.
      */
     public double collisionProbability() {
         return 0.5 * states * states / Math.pow(2, Long.SIZE);

@@ -1,8 +1,8 @@
 package dev.pando.testkit.explore;
 
 /**
- * 64 bits for a world; worlds that differ in nothing but what the members are called have the same. It is the least of
- * the fingerprints under all permutations, each the sum of what its parts are hashed to under that permutation.
+ * Computes a world's 64-bit fingerprint, which is the same for worlds that differ only in member names. For each
+ * permutation of the names it sums the hashes of the world's parts, and then takes the smallest sum.
  */
 final class Fingerprints {
     private final LocalSteps locals;
@@ -11,7 +11,7 @@ final class Fingerprints {
 
     private final boolean isOrdered;
 
-    /** Those of the last world, by permutation. */
+    /** The sums for the most recent world, by permutation. */
     private final long[] all;
 
     Fingerprints(Bounds bounds, Permutations permutations, LocalSteps locals, Messages messages, Histories histories) {
@@ -51,7 +51,7 @@ final class Fingerprints {
         return before;
     }
 
-    /** How many worlds have the last fingerprint: one for each way to call the members that makes a difference. */
+    /** Returns how many distinct worlds share the most recent fingerprint through renaming members. */
     int worlds() {
         int worlds = 0;
         for (int p = 0; p < all.length; p++) {

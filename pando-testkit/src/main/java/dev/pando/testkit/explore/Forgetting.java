@@ -15,19 +15,22 @@ import dev.pando.core.message.Message.VoteResponse;
 import dev.pando.testkit.Violation;
 
 /**
- * Messages that are over: they change nothing any more, whenever they come. They are taken from those under way, or worlds
- * would differ in nothing else. Once over, they stay so.
+ * Identifies obsolete messages, which can no longer have any effect whenever they arrive. They are removed from the
+ * network, because otherwise many worlds would differ only in them. A message that is obsolete stays obsolete.
  *
- * <p>Nothing is taken on trust for that: afterwards {@link #check} delivers what is over to every member that was seen, in
- * every state in which it is over, so that what was forgotten would have been found not to matter.
+ * <p>This reduction is verified: afterwards, {@link #check} delivers each obsolete message to every member state in
+ * which it counts as obsolete, and confirms that nothing changes.
  */
 final class Forgetting {
     private final CoreOptions options;
 
-    /** No term comes after it. */
+    /** The highest term within the bounds. */
     private final long lastTerm;
 
-    /** Whoever hears a removed server campaign tells it so, however late: such requests are never over. */
+    /**
+     * Whether members can be removed. A removed server's vote request is answered with a removal notice however late it
+     * arrives, so vote requests then never become obsolete.
+     */
     private final boolean mayBeRemoved;
 
     Forgetting(Cluster cluster) {
@@ -48,7 +51,7 @@ final class Forgetting {
         return message instanceof AppendResponse || message instanceof VoteResponse;
     }
 
-    /** The receiver's term is durable, so that it learns none from this response, and it has no use for what it says. */
+    /** Returns whether the receiver's durable term is at least the response's, and it no longer needs the response. */
     private static boolean isUnawaited(Member receiver, Message response) {
         boolean isPre = response instanceof VoteResponse vote && vote.pre();
         boolean isLeading = receiver.isLeader && response instanceof VoteResponse;
@@ -62,7 +65,7 @@ final class Forgetting {
         return member.core.term() == term && (role == Role.CANDIDATE || role == Role.LEADER);
     }
 
-    /** The receiver will only say which term it is in. */
+    /** Returns whether the receiver will do nothing but reply with its term. */
     private boolean isSettled(Member receiver, Message request) {
         long term = receiver.disk.hardState().term();
         if (request instanceof VoteRequest vote) {
@@ -73,14 +76,14 @@ final class Forgetting {
         return (request instanceof AppendRequest || request instanceof InstallRequest) && request.term() < term;
     }
 
-    /** Whether a step from one state to the other may be what makes a message be over. */
+    /** Returns whether a step between these states can make a message obsolete. */
     static boolean isOccasion(Member before, Member after) {
         return before.core.role() != after.core.role()
                 || before.core.term() != after.core.term()
                 || !before.disk.hardState().equals(after.disk.hardState());
     }
 
-    /** Whether this message, if it may be over for this receiver, changes nothing. */
+    /** Verifies that the message changes nothing if it can be obsolete for this receiver. */
     void check(Member receiver, Message message) {
         boolean mayBeOver = isResponse(message) ? isUnawaited(receiver, message) : isSettled(receiver, message);
         if (!mayBeOver || receiver.core.term() > lastTerm) {
@@ -114,7 +117,8 @@ final class Forgetting {
             }
         }
         if (!isSilent || !core.equals(before)) {
-            throw new Violation("StaleChangesNothing", before + " takes notice of " + message + ".");
+            throw new Violation("StaleChangesNothing", before + " is affected by the obsolete message " + message
+                    + ".");
         }
     }
 

@@ -3,7 +3,7 @@ package dev.pando.testkit.explore;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Worlds that wait to be gone on from, in the order in which they were found. Each takes a few ints, no object. */
+/** The FIFO queue of worlds that are waiting to be expanded. Each is stored as a few ints, not as an object. */
 final class Frontier {
     private static final int CHUNK = 1 << 18;
 
@@ -36,7 +36,7 @@ final class Frontier {
         size++;
     }
 
-    /** Takes the oldest, of which there must be one. */
+    /** Removes the oldest world and copies it into {@code world}. The queue must not be empty. */
     void take(World world) {
         if (headPosition >= head.length || head[headPosition] == 0) {
             head = chunks.removeFirst();

@@ -1,12 +1,12 @@
 package dev.pando.testkit.explore;
 
-/** Numbers for numbers, as if drawn at random: sums of them are fingerprints. */
+/** Hashes numbers to pseudo-random values. Fingerprints are sums of these hashes. */
 final class Hashes {
     private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
 
     private Hashes() {}
 
-    /** What kinds of things are told apart by. */
+    /** Tags that give each kind of value its own hashes. */
     static final int MEMBER = 1;
 
     static final int MESSAGE = 2;

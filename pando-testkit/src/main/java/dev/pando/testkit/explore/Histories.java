@@ -5,13 +5,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A number for each history that was ever seen, and what it is called when the members are called otherwise. */
+/** Assigns a number to each distinct history, and stores its hash under each permutation of member names. */
 final class Histories {
     private final Permutations permutations;
     private final List<History> histories = new ArrayList<>();
     private final Map<History, Integer> numbers = new HashMap<>();
 
-    /** By history and permutation. */
+    /** Indexed by history and permutation. */
     private final Longs hashes = new Longs();
 
     Histories(Permutations permutations) {

@@ -1,16 +1,16 @@
 package dev.pando.testkit.explore;
 
 /**
- * What has been and must not be again: nobody in the cluster knows all of it, the properties need it.
+ * The global history that the properties need and that no single member knows.
  *
- * @param leaders who was elected in each term: the member's number and one, in 4 bits from {@code 4 * term} on
- * @param committed the longest log that was ever known to be committed
- * @param committedIn in which term each of its entries was committed, in 4 bits from {@code 4 * index} on
+ * @param leaders the leader of each term, as its member number plus one, in the 4 bits starting at {@code 4 * term}
+ * @param committed the longest log ever known to be committed
+ * @param committedIn the term in which each entry was committed, in the 4 bits starting at {@code 4 * index}
  */
 record History(long leaders, int committed, long committedIn) {
     private static final int BITS = 4;
 
-    /** The leader of a term and one, or 0. */
+    /** Returns the member number of the term's leader plus one, or 0 if the term has no leader. */
     int leader(long term) {
         return at(leaders, term);
     }
@@ -23,7 +23,7 @@ record History(long leaders, int committed, long committedIn) {
         return new History(with(leaders, term, member + 1L), committed, committedIn);
     }
 
-    /** Everything beyond {@code from} entries has just been committed. */
+    /** Records that the entries after {@code from}, up to {@code to}, were committed in {@code term}. */
     History withCommitted(int log, int from, int to, long term) {
         long terms = committedIn;
         for (int index = from + 1; index <= to; index++) {
@@ -32,7 +32,7 @@ record History(long leaders, int committed, long committedIn) {
         return new History(leaders, log, terms);
     }
 
-    /** The same of members who are called otherwise. */
+    /** Returns this history with the member names permuted. */
     History renamed(int[] permutation) {
         long renamed = 0;
         for (int term = 0; term < Long.SIZE / BITS; term++) {

@@ -2,13 +2,13 @@ package dev.pando.testkit.explore;
 
 import java.util.Arrays;
 
-/** A number for each of many keys: open addressing in two arrays, without an object for each. */
+/** A map from long to int that uses open addressing in two arrays, with no object per entry. */
 final class IntIndex {
     private static final int INITIAL_CAPACITY = 1 << 12;
 
     private long[] keys = new long[INITIAL_CAPACITY];
 
-    /** -1 where there is no key. */
+    /** -1 marks an empty slot. */
     private int[] values = filled(INITIAL_CAPACITY);
 
     private int count;
@@ -19,12 +19,12 @@ final class IntIndex {
         return values;
     }
 
-    /** -1 if the key has none. */
+    /** Returns the key's value, or -1 if it is absent. */
     int get(long key) {
         return values[slot(key)];
     }
 
-    /** Gives a key that has none its number. */
+    /** Adds a key, which must be absent. */
     void put(long key, int value) {
         if (2 * count >= values.length) {
             grow();

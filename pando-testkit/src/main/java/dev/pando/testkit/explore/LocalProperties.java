@@ -16,7 +16,7 @@ import dev.pando.testkit.invariant.Majorities;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold of each step of a member, whatever the others do. */
+/** The properties that every step of a single member must satisfy, regardless of the other members. */
 final class LocalProperties {
     private LocalProperties() {}
 
@@ -30,7 +30,7 @@ final class LocalProperties {
         }
     }
 
-    /** Checks a whole step; in a crash things are lost. */
+    /** Checks a complete step. Some properties do not apply to a crash, which loses state. */
     static void check(Logs logs, Member before, Member after, boolean isCrash) {
         if (!isCrash) {
             commitNeverFalls(before, after);
@@ -44,7 +44,7 @@ final class LocalProperties {
     private static void commitNeverFalls(Member before, Member after) {
         long from = before.core.commitIndex();
         long to = after.core.commitIndex();
-        require(to >= from, "CommitNeverFalls", "It falls from ", from, " to ", to, ": ", after);
+        require(to >= from, "CommitNeverFalls", "The commit index decreases from ", from, " to ", to, ": ", after);
     }
 
     /** §3.2: a leader never overwrites or deletes entries in its own log. */
@@ -61,9 +61,9 @@ final class LocalProperties {
         require(
                 persist.truncateFrom() == 0 || persist.truncateFrom() > before.core.commitIndex(),
                 "CommittedIsNeverCut",
-                "Cut from ",
+                "Committed entries are truncated from index ",
                 persist.truncateFrom(),
-                " on: ",
+                " onwards: ",
                 before);
     }
 
@@ -74,14 +74,14 @@ final class LocalProperties {
             require(
                     given.get(i).equals(logs.entry(log, index)),
                     "CommittedIsInTheLog",
-                    "Another entry is given out at ",
+                    "The delivered entry differs from the log at index ",
                     index);
         }
     }
 
     /**
-     * §4.1, §4.3: no quorum of a configuration is apart from one of the configuration before it, joint consensus ends in
-     * what it leads to, and nothing is changed into what it is already.
+     * §4.1, §4.3: the quorums of consecutive configurations intersect, joint consensus ends in its target
+     * configuration, and consecutive configurations differ.
      */
     static void configurationsOverlap(Logs logs, int log) {
         Configuration previous = Configuration.EMPTY;
@@ -93,11 +93,11 @@ final class LocalProperties {
             require(
                     previous.isEmpty() || Majorities.overlap(previous, next),
                     "ConfigurationsOverlap",
-                    "A quorum of one and one of the other may be apart: ",
+                    "Consecutive configurations can have disjoint quorums: ",
                     previous,
                     " and then ",
                     next);
-            require(!next.equals(previous), "ConfigurationsChange", next, " comes twice.");
+            require(!next.equals(previous), "ConfigurationsChange", next, " appears twice in a row.");
             require(
                     !previous.isJoint() || next.equals(previous.settled()),
                     "JointConsensusEndsInCNew",
@@ -109,10 +109,11 @@ final class LocalProperties {
     }
 
     /**
-     * §3.8: what a member says binds it, so that it must be durable when it is said.
+     * §3.8: the state that a message promises must be durable before the message is sent.
      *
-     * @param term that the member is in, and {@code log} what its rules take its log to be: what it acknowledges in this
-     *     term is of this log, while in an earlier one it may have been of another
+     * @param term the member's current term
+     * @param log the log as the Raft core sees it. Acknowledgements in this term refer to this log; those of an earlier
+     *     term may refer to another
      */
     static void saidWhenDurable(Logs logs, long term, int log, Disk disk, Message message) {
         HardState durable = disk.hardState();
@@ -144,11 +145,11 @@ final class LocalProperties {
                     logs.describe(disk.log()),
                     " on disk, and ",
                     logs.describe(log),
-                    " taken for it");
+                    " in the Raft core");
         }
     }
 
-    /** Whom a message gives the sender's vote to. */
+    /** Returns the member that the message gives the sender's vote to, or null. */
     private static @Nullable MemberId vote(Message message) {
         if (message instanceof VoteRequest) {
             return message.from();

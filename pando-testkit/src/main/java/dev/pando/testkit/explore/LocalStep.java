@@ -1,20 +1,20 @@
 package dev.pando.testkit.explore;
 
 /**
- * What an action on a member comes to.
+ * The result of an action on a member.
  *
- * @param next the number of what the member is then
- * @param sent the numbers of the messages that leave it
- * @param news what the properties of the whole have to look at, see the constants
+ * @param next the number of the member's resulting state
+ * @param sent the numbers of the messages that it sends
+ * @param news flags for the changes that the global properties must check; see the constants
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares them
+@SuppressWarnings("ArrayRecordComponent") // steps are never compared
 record LocalStep(int next, int[] sent, int news) {
     static final int ELECTED = 1;
     static final int COMMITTED = 2;
     static final int LOG_CHANGED = 4;
     static final int ACKNOWLEDGED = 8;
 
-    /** The action is not possible, or changes nothing. */
+    /** The result of an action that is impossible or changes nothing. */
     static final LocalStep NOTHING = new LocalStep(-1, new int[0], 0);
 
     boolean has(int what) {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A number for each member in each state that was ever seen, and what each action on it comes to: the rules are pure, so
- * they are asked once. What a state is called when the members are called otherwise follows in the same way: the renamed
- * action on the renamed state before.
+ * Assigns a number to each distinct member state and caches the result of each action on it. The Raft core is pure, so
+ * each result is computed once. A state's equivalent under a permutation of member names is computed by applying the
+ * permuted action to the permuted previous state.
  */
 final class LocalSteps {
     private static final byte[] PAYLOAD = {1};
@@ -26,7 +26,7 @@ final class LocalSteps {
     private final List<Member> members = new ArrayList<>();
     private final Map<Member, Integer> numbers = new HashMap<>();
 
-    /** By state and permutation. */
+    /** Indexed by state and permutation. */
     private final Longs renamed = new Longs();
 
     private final Longs hashes = new Longs();
@@ -39,7 +39,7 @@ final class LocalSteps {
         this.messages = messages;
     }
 
-    /** The numbers of the members at the start. */
+    /** Returns the numbers of the members' initial states. */
     int[] start() {
         List<Member> initial = cluster.initial();
         int[] start = new int[initial.size()];
@@ -62,7 +62,7 @@ final class LocalSteps {
         return members.get(member);
     }
 
-    /** Whether of all states that differ from it in names alone this was the first. */
+    /** Returns whether this state was found first among those that differ from it only in member names. */
     boolean isRepresentative(int member) {
         for (int p = 0; p < permutations.count(); p++) {
             if (renamed(member, p) < member) {
@@ -80,7 +80,7 @@ final class LocalSteps {
         return hashes.get(member * permutations.count() + permutation);
     }
 
-    /** What an action on a member comes to; {@link LocalStep#NOTHING} if it is not possible or changes nothing. */
+    /** Returns the result of an action, or {@link LocalStep#NOTHING} if it is impossible or changes nothing. */
     LocalStep step(int member, int action) {
         long key = (long) member << Integer.SIZE | action;
         int position = known.get(key);
@@ -117,7 +117,7 @@ final class LocalSteps {
             return step.finish();
         } catch (
                 RuntimeException
-                        e) { // whatever ends a member is a violation, as an exception of any other kind would be
+                        e) { // any exception that would stop a member is a violation
             throw new Violation(e.getClass().getSimpleName(), String.valueOf(e.getMessage()), e);
         }
     }
@@ -157,7 +157,7 @@ final class LocalSteps {
         }
     }
 
-    /** Whether or not those who answer would be a quorum: that can't be known for long. */
+    /** Forces the change even if the responsive members would not form a quorum, since that can change at any time. */
     private static void change(MemberStep step, Change... changes) {
         step.step(new Event.Reconfigure(0, Reconfiguration.of(changes).forced()));
     }
@@ -181,7 +181,7 @@ final class LocalSteps {
         return news;
     }
 
-    /** Adds a new state, and all those that differ from it in names alone. */
+    /** Adds a new state and all states that differ from it only in member names. */
     private int addAll(int before, int action, Member after) {
         int[] orbit = new int[permutations.count()];
         orbit[0] = add(after);

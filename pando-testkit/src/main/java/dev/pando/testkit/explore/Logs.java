@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Every log that was ever seen, as a tree: a log is a number, and its parent is the log without the last entry. So logs
- * are the same if their numbers are, and 0 is the empty one.
+ * Interns logs in a tree. Each log is a number, and its parent is the same log without the last entry. Two logs are
+ * equal exactly if their numbers are; 0 is the empty log.
  */
 final class Logs {
     static final int EMPTY = 0;
@@ -32,7 +32,7 @@ final class Logs {
         return log == EMPTY ? 0 : node(log).length;
     }
 
-    /** The log with one more entry. */
+    /** Returns the log extended by one entry. */
     int append(int log, LogEntry entry) {
         Key key = new Key(log, entry);
         Integer known = children.get(key);
@@ -52,7 +52,7 @@ final class Logs {
         return result;
     }
 
-    /** The first {@code length} entries of a log that has as many. */
+    /** Returns the first {@code length} entries of a log that has at least that many. */
     int prefix(int log, long length) {
         int prefix = log;
         while (length(prefix) > length) {
@@ -69,12 +69,12 @@ final class Logs {
         return node(prefix(log, index)).entry;
     }
 
-    /** The term at an index, 0 where there is no entry. */
+    /** Returns the term at an index, or 0 if there is no entry. */
     long termAt(int log, long index) {
         return index < 1 || index > length(log) ? 0 : entry(log, index).term();
     }
 
-    /** What a snapshot of the whole log is. */
+    /** Returns the snapshot point that covers the whole log. */
     SnapshotPoint point(int log) {
         if (log == EMPTY) {
             return SnapshotPoint.NONE;
@@ -105,7 +105,7 @@ final class Logs {
         return entries;
     }
 
-    /** The terms of a log's entries, for a person. */
+    /** Formats a log as the list of its entries' terms. */
     String describe(int log) {
         return entries(log).stream().map(LogEntry::term).toList().toString();
     }

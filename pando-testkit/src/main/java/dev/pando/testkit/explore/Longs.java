@@ -2,7 +2,7 @@ package dev.pando.testkit.explore;
 
 import java.util.Arrays;
 
-/** A list of numbers that grows. */
+/** A growable array of longs. */
 final class Longs {
     private long[] values = new long[1024];
 

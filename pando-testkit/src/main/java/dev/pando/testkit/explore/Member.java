@@ -7,19 +7,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member at one moment: its rules, its disk, and what is between them. A value, never changed once made; equal
- * members are one, however they came about.
+ * An immutable state of one member: its Raft core, its disk and its pending disk operations. Equality does not depend
+ * on how the state was reached.
  */
 final class Member {
-    /** Nothing waits in its outbox. Nobody steps it: who wants to, copies it first. */
+    /** Has no pending output. Copy it before stepping it. */
     final RaftCore core;
 
     final Disk disk;
 
-    /** What the rules take their log to be; follows from the disk and the writes. */
+    /** The log as the Raft core sees it, derived from the disk and the pending writes. */
     final int log;
 
-    /** Oldest first. */
+    /** The pending writes, oldest first. */
     final List<Write> writes;
 
     final List<Ready.Load> loads;

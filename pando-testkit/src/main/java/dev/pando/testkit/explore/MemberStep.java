@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One action on one member: it is carried out on a copy, which is then a member of its own. Used once.
+ * Applies one action to a copy of a member, producing a new member state. Single use.
  *
- * <p>Whatever an event gives rise to is taken from the rules at once, so that nothing waits in them. Time is normalised
- * away: it passes only within an action, and then for as long as the action needs.
+ * <p>All output of an event is drained from the Raft core immediately, so none stays pending. Time is not part of the
+ * state: it passes only within an action, for as long as that action needs.
  */
 final class MemberStep {
-    /** The first timeout that this draws is the longest: an election timeout may pass without a campaign. */
+    /** A seed whose first randomized timeout is the longest, so an election timeout can pass without a campaign. */
     static final long RANDOM_SEED = 1;
 
     private final Cluster cluster;
@@ -31,7 +31,7 @@ final class MemberStep {
     private final List<Write> writes;
     private final List<Ready.Load> loads;
 
-    /** What the snapshot that has come in this step stands for. */
+    /** The log covered by the snapshot that arrived in this step. */
     private int fetched = Logs.EMPTY;
 
     private final List<Message> sent = new ArrayList<>();
@@ -51,14 +51,14 @@ final class MemberStep {
         core.step(event);
     }
 
-    /** An election timeout passes in which nobody is heard. */
+    /** Advances time by an election timeout, with no messages received. */
     void passElectionTimeout() {
         for (int i = 0; i < cluster.options.electionTicks(); i++) {
             core.step(new Event.Tick());
         }
     }
 
-    /** Time passes until the member campaigns; in vain if it doesn't. */
+    /** Advances time until the member campaigns. Changes nothing if it never does. */
     void passUntilCampaign() {
         long term = core.term();
         Role role = core.role();
@@ -74,7 +74,7 @@ final class MemberStep {
         }
     }
 
-    /** Some of the writes are done, with one sync. What waited for them is said, and the rules are told. */
+    /** Completes some writes with one fsync, sends the messages that waited for them, and notifies the Raft core. */
     void finishWrites(int count) {
         long lastIndex = 0;
         long lastTerm = 0;
@@ -99,19 +99,19 @@ final class MemberStep {
         core.step(new Event.Persisted(disk.hardState(), lastIndex, lastTerm));
     }
 
-    /** A snapshot is taken of all that can be, and the log dropped up to there. */
+    /** Takes a snapshot at the highest possible index and compacts the log up to it. */
     void compact() {
         int index = droppable(before);
         disk = disk.compacted(index);
         core.step(new Event.Compacted(index));
     }
 
-    /** Up to where the log is both committed and durable. */
+    /** Returns the highest index that is both committed and durable. */
     static int droppable(Member member) {
         return (int) Math.min(member.core.commitIndex(), member.core.durableIndex());
     }
 
-    /** A snapshot has come that stands for a log. */
+    /** Delivers a fetched snapshot that covers the given log. */
     void fetched(int covered) {
         fetched = covered;
         core.step(new Event.SnapshotFetched(logs.point(covered)));
@@ -133,18 +133,18 @@ final class MemberStep {
         core.step(new Event.Loaded(load.follower(), load.fromIndex(), entries));
     }
 
-    /** How many ways there are for the oldest write to be cut off by a crash; some come to the same. */
+    /** Returns the number of ways in which a crash can tear the oldest write. Some have the same result. */
     static int waysToTear(Member member) {
         Persist persist = member.writes.isEmpty() ? null : member.writes.get(0).persist();
         return persist == null ? 1 : 2 + persist.entries().size();
     }
 
     /**
-     * The member crashes and starts again. That a write is done and nobody was told is a write done before the crash,
-     * and messages that never come; that it is down for a while is messages that come late.
+     * Crashes and restarts the member. A completed but unreported write is modelled as a write that completes before
+     * the crash and whose messages never arrive. Downtime is modelled as late messages.
      *
-     * @param torn 0 if nothing of the oldest write is durable, 1 if term and vote are, otherwise also the restart, the cut and
-     *     {@code torn - 2} entries
+     * @param torn how much of the oldest write is durable: 0 for nothing, 1 for the term and vote, otherwise also the
+     *     log restart, the truncation and {@code torn - 2} entries
      */
     void crash(int torn) {
         Write write = before.writes.isEmpty() ? null : before.writes.get(0);
@@ -159,7 +159,7 @@ final class MemberStep {
         core = cluster.start(core.self(), disk);
     }
 
-    /** Takes what has come together, and gives what the member is now. */
+    /** Drains the core's output and returns the resulting member state. */
     Member finish() {
         if (core.hasReady()) {
             drain(core.ready());

@@ -16,14 +16,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A number for each message that was ever sent, and what it is called when the members are called otherwise. */
+/** Assigns a number to each distinct message, and stores its equivalent under each permutation of member names. */
 final class Messages {
     private final Permutations permutations;
     private final List<Message> messages = new ArrayList<>();
     private final List<Integer> links = new ArrayList<>();
     private final Map<Message, Integer> numbers = new HashMap<>();
 
-    /** By message and permutation. */
+    /** Indexed by message and permutation. */
     private final Longs renamed = new Longs();
 
     private final Longs hashes = new Longs();
@@ -48,12 +48,12 @@ final class Messages {
         return links.get(number) / Bounds.MOST_MEMBERS;
     }
 
-    /** From whom to whom. */
+    /** Returns a number that identifies the message's sender and receiver. */
     int link(int number) {
         return links.get(number);
     }
 
-    /** The number of a message; a new one gets one, and so do those that differ from it in names alone. */
+    /** Returns the message's number. A new message is added with all those that differ from it only in member names. */
     int number(Message message) {
         Integer known = numbers.get(message);
         if (known != null) {
@@ -91,7 +91,7 @@ final class Messages {
         return hashes.get(number * permutations.count() + permutation);
     }
 
-    /** Entries name nobody where members may be called otherwise. */
+    /** Permutes the member names in a message. Entries contain no names in explorations that permute members. */
     private static Message renamed(Message message, int[] permutation) {
         MemberId from = renamed(message.from(), permutation);
         MemberId to = renamed(message.to(), permutation);

@@ -1,8 +1,8 @@
 package dev.pando.testkit.explore;
 
 /**
- * The cluster as a graph: worlds, the steps that lead from one to others, and their fingerprints. Made anew it gives the
- * same numbers in the same order.
+ * The state graph of the cluster: its worlds (global states), the steps between them and their fingerprints. Numbering
+ * is deterministic, so a new instance assigns the same numbers in the same order.
  */
 final class Model {
     final Cluster cluster;
@@ -45,11 +45,11 @@ final class Model {
     }
 
     /**
-     * Takes a step from {@code world}, and checks it.
+     * Applies a step to {@code world} and checks the properties.
      *
-     * @param position of the message that the step takes from those under way, or {@link Successors#NO_MESSAGE}
-     * @param after is made what the world is then
-     * @return false if all that can come of it can come without it: it takes a message, and changes nothing else
+     * @param position the position of the in-flight message that the step consumes, or {@link Successors#NO_MESSAGE}
+     * @param after receives the resulting world
+     * @return false if the step only consumes a message, so that everything reachable after it is reachable without it
      */
     boolean take(World world, int actor, LocalStep step, int position, int used, World after) {
         int history = properties.check(world, actor, step);
@@ -104,7 +104,7 @@ final class Model {
         return forgetting.isOver(receiver, sender, messages.get(message));
     }
 
-    /** Checks that nothing was forgotten that matters. */
+    /** Verifies that no message discarded as obsolete could have had an effect. */
     void checkForgotten() {
         for (int member = 0; member < locals.count(); member++) {
             Member receiver = locals.get(member);

@@ -1,17 +1,17 @@
 package dev.pando.testkit.explore;
 
-/** Bounds that are worth exploring; each can be explored to its end. */
+/** Predefined bounds, each small enough to be explored exhaustively. */
 public enum NamedBounds {
-    /** Three voters, one term, one entry; messages come in any order and any number of times. */
+    /** Three voters, one term, one entry. Messages can be reordered and duplicated. */
     REPETITION(start(Start.FORMED, Network.REPEATING, 3).terms(1).entries(1)),
 
-    /** Three voters, of which some ask before they campaign, twice in all; one term, one entry. */
+    /** Three voters with pre-vote, two campaigns in total, one term, one entry. */
     PRE_VOTES(start(Start.FORMED, Network.ORDERED, 3).terms(1).entries(1).preVotes(2)),
 
-    /** A leader and one more term, one entry; messages come in any order. */
+    /** An established leader, one more term, one entry. Messages can be reordered. */
     ANY_ORDER(start(Start.LED, Network.UNORDERED, 3).terms(1).entries(1)),
 
-    /** One member, another that joins and may leave, either of them; one term, one crash, disks that take their time. */
+    /** One member is joined by a second, and then either may leave. One term, one crash, slow disks. */
     ONE_TO_TWO_TO_ONE(start(Start.JOINING, Network.ORDERED, 2)
             .terms(1)
             .crashes(1)
@@ -19,29 +19,29 @@ public enum NamedBounds {
             .changes(2)
             .slowDisk()),
 
-    /**
-     * One voter and a read replica that change places, twice, by joint consensus; two more terms, one crash, disks that
-     * take their time.
-     */
+    /** One voter and a read replica swap roles twice by joint consensus. Two more terms, one crash, slow disks. */
     ONE_TO_ONE(start(Start.REPLICATED, Network.ORDERED, 2)
             .terms(2)
             .crashes(1)
             .jointChanges(2)
             .slowDisk()),
 
-    /** A leader of two, one of whom a read replica replaces by joint consensus, be it the leader; one more term, one crash. */
+    /**
+     * Two voters, either of which (including the leader) is replaced with a read replica by joint consensus. One more
+     * term, one crash.
+     */
     SWAP(start(Start.REPLICATED, Network.ORDERED, 3).terms(1).crashes(1).jointChanges(1)),
 
-    /** A leader of three, two of whom are removed at once by joint consensus, be it the leader; one more term. */
+    /** Three voters, any two of which (including the leader) are removed at once by joint consensus. One more term. */
     THREE_TO_ONE_AT_ONCE(start(Start.LED, Network.ORDERED, 3).terms(1).jointChanges(1)),
 
-    /** A leader of three and one more term, one entry; one compaction, after which whoever lacks it may get a snapshot. */
+    /**
+     * Three voters with a leader, one more term, one entry, and one compaction, after which a lagging member may fetch
+     * the snapshot.
+     */
     COMPACTION(start(Start.LED, Network.ORDERED, 3).terms(1).entries(1).compactions(1)),
 
-    /**
-     * A leader and another member that joins, a compaction of either one's log, an entry; one more term, one crash, disks that
-     * take their time.
-     */
+    /** A leader and a joining member, one compaction of either log, one entry, one more term, one crash, slow disks. */
     JOINING_BY_SNAPSHOT(start(Start.JOINING, Network.ORDERED, 2)
             .terms(1)
             .entries(1)
@@ -50,23 +50,23 @@ public enum NamedBounds {
             .crashes(1)
             .slowDisk()),
 
-    /** Figure 3.7 (figure 8 of the paper), from where its trouble begins: unequal logs, and two more terms. */
+    /** Figure 3.7 of the Raft dissertation (figure 8 of the paper): diverged logs, and two more terms. */
     FIGURE_3_7(start(Start.UNEQUAL_LOGS, Network.ORDERED, 3).terms(2).bytesPerRequest(1)),
 
-    /** A leader and one more term, one entry, one crash, disks that take their time. */
+    /** An established leader, one more term, one entry, one crash, slow disks. */
     SLOW_DISKS(
             start(Start.LED, Network.ORDERED, 3).terms(1).entries(1).crashes(1).slowDisk()),
 
-    /** A leader of two, a third that joins, and two changes in all; one more term. */
+    /** Two voters with a leader, a third member that joins, two changes in total, one more term. */
     TWO_TO_THREE(start(Start.JOINING, Network.ORDERED, 3).terms(1).changes(2)),
 
-    /** A leader of three, two of whom are removed, be it the leader; one more term. */
+    /** Three voters, any two of which (including the leader) are removed one at a time. One more term. */
     THREE_TO_ONE(start(Start.LED, Network.ORDERED, 3).terms(1).changes(2).takesMinutes()),
 
     /** Three voters, two terms, one entry. */
     ELECTIONS(start(Start.FORMED, Network.ORDERED, 3).terms(2).entries(1)),
 
-    /** A leader and one more term: one entry, one crash, one heartbeat. */
+    /** An established leader, one more term, one entry, one crash, one heartbeat. */
     REPLICATION(start(Start.LED, Network.ORDERED, 3)
             .terms(1)
             .entries(1)
@@ -74,7 +74,7 @@ public enum NamedBounds {
             .heartbeats(1)
             .takesMinutes()),
 
-    /** Figure 3.7 with disks that take their time. */
+    /** {@link #FIGURE_3_7} with slow disks. */
     SLOW_FIGURE_3_7(start(Start.UNEQUAL_LOGS, Network.ORDERED, 3)
             .terms(2)
             .bytesPerRequest(1)
@@ -82,8 +82,8 @@ public enum NamedBounds {
             .takesMinutes()),
 
     /**
-     * Three voters, two terms, one crash, one lost message that the sender hears of (besides all those that it doesn't), and
-     * three entries: one that is proposed, and the leaders' own.
+     * Three voters, two terms, one crash, and one message loss that is reported to the sender (unreported losses are
+     * unlimited). There are three entries: one proposal and the leaders' no-op entries.
      */
     CRASH_AND_LOSS(start(Start.FORMED, Network.ORDERED, 3)
             .terms(2)
@@ -92,10 +92,10 @@ public enum NamedBounds {
             .losses(1)
             .takesMinutes()),
 
-    /** A leader and one more term, three entries that are proposed. */
+    /** An established leader, one more term, three proposed entries. */
     THREE_ENTRIES(start(Start.LED, Network.ORDERED, 3).terms(1).entries(3).takesMinutes());
 
-    @SuppressWarnings("ImmutableEnumChecker") // a record of numbers
+    @SuppressWarnings("ImmutableEnumChecker") // Bounds is an immutable record
     private final Bounds bounds;
 
     private final boolean isQuick;
@@ -110,7 +110,7 @@ public enum NamedBounds {
         return isQuick;
     }
 
-    /** Without a limit of states. */
+    /** Returns the bounds, with no limit on the number of states. */
     public Bounds bounds() {
         return bounds;
     }
@@ -119,7 +119,7 @@ public enum NamedBounds {
         return new Builder(start, network, members);
     }
 
-    /** Says only what is not nothing. */
+    /** Builds bounds in which every count is zero unless it is set. */
     private static final class Builder {
         private final Start start;
         private final Network network;

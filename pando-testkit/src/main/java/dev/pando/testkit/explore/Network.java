@@ -1,13 +1,13 @@
 package dev.pando.testkit.explore;
 
-/** What may become of messages. In each of these any of them may be lost: a lost message is one that never comes. */
+/** The delivery guarantees of the explored network. In every mode, any message may be lost. */
 public enum Network {
-    /** Messages to a member come in the order in which each sender sent them; those that were overtaken are lost. */
+    /** Messages between two members arrive in the order sent. A message that is overtaken is lost. */
     ORDERED,
 
-    /** Messages come in any order, each of them once. */
+    /** Messages arrive in any order, at most once each. */
     UNORDERED,
 
-    /** Messages come in any order, each of them any number of times, as late as it may be. */
+    /** Messages arrive in any order, any number of times, and arbitrarily late. */
     REPEATING
 }

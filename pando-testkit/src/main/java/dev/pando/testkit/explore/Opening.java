@@ -2,8 +2,8 @@ package dev.pando.testkit.explore;
 
 import dev.pando.testkit.explore.Action.Kind;
 
-/** How a start is reached: steps of the rules themselves, from members that have nothing but their configuration. */
-@SuppressWarnings("ReferenceEquality") // the same step, not an equal one
+/** Reaches an initial state with a leader by stepping the real Raft cores, starting from only a configuration. */
+@SuppressWarnings("ReferenceEquality") // compares with a sentinel instance
 final class Opening {
     private final Model model;
     private final World world;
@@ -15,7 +15,7 @@ final class Opening {
         after = new World(world.members.length);
     }
 
-    /** The first member wins the next term, and everybody has all that it has and knows that it is committed. */
+    /** Elects the first member in the next term, and runs until every member has its log and knows it is committed. */
     void led() {
         step(0, Action.of(Kind.CAMPAIGN, 0), Successors.NO_MESSAGE);
         writeAll();
@@ -23,7 +23,7 @@ final class Opening {
             int message = world.messages[0];
             step(model.messages.to(message), Action.of(Kind.DELIVER, message), 0);
             if (model.cluster.bounds.network() == Network.REPEATING) {
-                world.remove(message); // or it would come again and again
+                world.remove(message); // otherwise it would be redelivered forever
             }
             writeAll();
         }

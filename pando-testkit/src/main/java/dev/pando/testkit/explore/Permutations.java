@@ -3,7 +3,7 @@ package dev.pando.testkit.explore;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The ways to call the members otherwise under which the start stays the same. The first changes nothing. */
+/** The permutations of member names that leave the initial state unchanged. The first is the identity. */
 final class Permutations {
     private final List<int[]> all = new ArrayList<>();
     private final int[][] compositions;
@@ -61,7 +61,7 @@ final class Permutations {
                 return i;
             }
         }
-        throw new IllegalStateException("The permutations are no group.");
+        throw new IllegalStateException("The permutations are not closed under composition.");
     }
 
     int count() {
@@ -72,7 +72,7 @@ final class Permutations {
         return all.get(permutation);
     }
 
-    /** The one that does first the one and then the other. */
+    /** Returns the permutation that applies {@code first} and then {@code second}. */
     int composed(int second, int first) {
         return compositions[second][first];
     }

@@ -1,30 +1,34 @@
 package dev.pando.testkit.explore;
 
-/** Where an exploration begins. Each is a state that a cluster can reach, so that nothing is spent on reaching it. */
+/**
+ * The initial state of an exploration. Each is a state that a cluster can reach; starting there saves the cost of
+ * exploring the steps that lead to it.
+ */
 public enum Start {
-    /** All members are voters; their logs hold that configuration, committed, and nothing else. Nobody has led yet. */
+    /** All members are voters, and their logs contain only the committed configuration. There has been no leader. */
     FORMED,
 
-    /** As {@link #FORMED}, and then the first member was elected in term 2; its own entry is committed everywhere. */
+    /** Like {@link #FORMED}, but the first member is leader in term 2 and its no-op entry is committed everywhere. */
     LED,
 
     /**
-     * Three voters. The first led in term 2 and the third in term 3, and each has entries from index 2 on that nobody else
-     * has, the first two of them and the third one: figure 3.7 of the dissertation (figure 8 of the paper), where its trouble
-     * begins. That the earlier log is longer is not in the figure; what takes length for lateness fails by it.
+     * Three voters with diverged logs, as in figure 3.7 of the Raft dissertation (figure 8 of the paper). The first
+     * member led in term 2 and has two entries from index 2 that no other member has. The third led in term 3 and has
+     * one such entry. Unlike in the figure, the older log is the longer one, which catches code that mistakes a longer
+     * log for a more up-to-date one.
      */
     UNEQUAL_LOGS,
 
-    /** As {@link #LED}, but the last member does not belong to the cluster, and has nothing. */
+    /** Like {@link #LED}, but the last member is not in the cluster and has an empty disk. */
     JOINING,
 
-    /** As {@link #LED}, but the last member is a read replica. */
+    /** Like {@link #LED}, but the last member is a read replica. */
     REPLICATED,
 
-    /** Nobody has anything; the first member may found the cluster, the others may be added. */
+    /** All disks are empty. The first member may bootstrap the cluster, and the others may be added. */
     BLANK;
 
-    /** Whether the first member leads at the start. */
+    /** Returns whether the first member is the leader in the initial state. */
     boolean isLed() {
         return this == LED || this == JOINING || this == REPLICATED;
     }

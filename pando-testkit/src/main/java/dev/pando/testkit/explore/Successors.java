@@ -3,9 +3,9 @@ package dev.pando.testkit.explore;
 import dev.pando.core.message.Message.VoteRequest;
 import dev.pando.testkit.explore.Action.Kind;
 
-/** All that can happen next in a world, in a fixed order. */
+/** Enumerates all steps that are possible in a world, in a fixed order. */
 final class Successors {
-    /** No message is taken from those under way. */
+    /** The position passed for a step that consumes no message. */
     static final int NO_MESSAGE = -1;
 
     private final Bounds bounds;
@@ -14,15 +14,19 @@ final class Successors {
     private final Logs logs;
     private final long lastTerm;
 
-    /** Whose step is being computed, or was visited last. */
+    /** The member whose step is being computed or was visited last. */
     private int actor;
 
     private int action;
 
-    /** Is told each step: who acts, by which action, what that comes to, and what it uses. */
+    /** Receives each step: the acting member, the action, its result and the budget used after it. */
     @FunctionalInterface
     interface Visitor {
-        /** @param position of the message that is taken, or {@link #NO_MESSAGE} */
+        /**
+         * Visits one step.
+         *
+         * @param position the position of the consumed message, or {@link #NO_MESSAGE}
+         */
         void visit(int actor, int action, LocalStep step, int position, int used);
     }
 
@@ -91,7 +95,9 @@ final class Successors {
         ofTwo(world, actor, visitor);
     }
 
-    /** A snapshot may have been asked for long ago, or by another leader: it comes whether it is wanted or not. */
+    /**
+     * A snapshot can arrive even when it is not needed, since it may have been requested long ago or by another leader.
+     */
     private void ofSnapshots(World world, int actor, Member member, Visitor visitor) {
         if (MemberStep.droppable(member) > member.disk.base()) {
             within(world, actor, Kind.COMPACT, 0, Budget.COMPACTIONS, visitor);
@@ -131,23 +137,23 @@ final class Successors {
         int message = world.messages[position];
         int actor = messages.to(message);
         visit(world, actor, Action.of(Kind.DELIVER, message), position, world.used, visitor);
-        // That time passes without a word shows in nothing but votes: whoever has heard from a leader gives none.
+        // A delay without messages only affects votes: a member that recently heard from a leader grants none.
         if (messages.get(message) instanceof VoteRequest) {
             visit(world, actor, Action.of(Kind.DELIVER_LATE, message), position, world.used, visitor);
         }
     }
 
-    /** Who acts in the step that could not be computed, or was visited last. */
+    /** Returns the member of the step that failed to compute or was visited last. */
     int lastActor() {
         return actor;
     }
 
-    /** By which action. */
+    /** Returns the action of that step. */
     int lastAction() {
         return action;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same one, not an equal one
+    @SuppressWarnings("ReferenceEquality") // compares with a sentinel instance
     private void visit(World world, int actor, int action, int position, int used, Visitor visitor) {
         this.actor = actor;
         this.action = action;

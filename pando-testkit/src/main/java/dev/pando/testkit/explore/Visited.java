@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The fingerprints of all states that were found, numbered in that order, and from which each was reached first. 12 bytes
- * for each state, and 4 for each slot of an index that is at most five eighths full.
+ * Stores the fingerprint of every state found, numbered in discovery order, and the state from which it was first
+ * reached. Uses 12 bytes per state, plus 4 per slot of a hash index that is at most five eighths full.
  */
 final class Visited {
-    /** The parent of the start. */
+    /** The parent of the initial state. */
     static final int NONE = -1;
 
     private static final int CHUNK_BITS = 16;
@@ -18,7 +18,7 @@ final class Visited {
     private final List<long[]> fingerprints = new ArrayList<>();
     private final List<int[]> parents = new ArrayList<>();
 
-    /** A state's number and one, 0 for none. */
+    /** The hash index: a state's number plus one, or 0 for an empty slot. */
     private int[] slots = new int[INITIAL_CAPACITY];
 
     private int count;
@@ -27,7 +27,7 @@ final class Visited {
         return count;
     }
 
-    /** Whether the state is new; then it has the next number. */
+    /** Adds the state under the next number if it is new, and returns whether it was. */
     boolean add(long fingerprint, int parent) {
         int mask = slots.length - 1;
         int slot = (int) fingerprint & mask;
@@ -67,7 +67,7 @@ final class Visited {
         return fingerprints.get(state >>> CHUNK_BITS)[state & CHUNK_MASK];
     }
 
-    /** The state that a state was first reached from, -1 for the start. */
+    /** Returns the state from which this state was first reached, or -1 for the initial state. */
     int parent(int state) {
         return parents.get(state >>> CHUNK_BITS)[state & CHUNK_MASK];
     }

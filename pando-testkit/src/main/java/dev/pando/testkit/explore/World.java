@@ -2,18 +2,18 @@ package dev.pando.testkit.explore;
 
 import java.util.Arrays;
 
-/** A whole cluster at one moment, in numbers; and scratch space: it is filled again and again. */
+/** A global state of the cluster, encoded as numbers. Instances are mutable and reused as scratch space. */
 final class World {
-    /** {@link LocalSteps}' numbers. */
+    /** Each member's state, as numbered by {@link LocalSteps}. */
     final int[] members;
 
-    /** {@link Histories}' number. */
+    /** The history, as numbered by {@link Histories}. */
     int history;
 
-    /** What has been used of the {@link Bounds}; see {@link Budget}. */
+    /** How much of the {@link Bounds} has been used; see {@link Budget}. */
     int used;
 
-    /** The numbers of the messages under way, in the order in which they were sent; valid below {@link #messageCount}. */
+    /** The numbers of the in-flight messages, in send order. The first {@link #messageCount} elements are valid. */
     int[] messages = new int[64];
 
     int messageCount;
@@ -35,7 +35,7 @@ final class World {
         return hasBefore(messageCount, message);
     }
 
-    /** Whether a message is among the first {@code position}. */
+    /** Returns whether the message is among the first {@code position} in-flight messages. */
     boolean hasBefore(int position, int message) {
         for (int i = 0; i < position; i++) {
             if (messages[i] == message) {
@@ -45,7 +45,7 @@ final class World {
         return false;
     }
 
-    /** Removes the first that is the message, if there is one. */
+    /** Removes the first occurrence of the message, if any. */
     void remove(int message) {
         for (int i = 0; i < messageCount; i++) {
             if (messages[i] == message) {

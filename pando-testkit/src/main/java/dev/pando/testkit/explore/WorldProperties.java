@@ -7,7 +7,7 @@ import dev.pando.core.message.Message;
 import dev.pando.core.message.Message.AppendResponse;
 import dev.pando.testkit.invariant.Majorities;
 
-/** What must hold between the members, and between them and what has been (figure 3.2), after each step of one. */
+/** The safety properties that relate members to each other and to the history (figure 3.2), checked after each step. */
 final class WorldProperties {
     private final Logs logs;
     private final LocalSteps locals;
@@ -22,9 +22,9 @@ final class WorldProperties {
     }
 
     /**
-     * Checks a step, and gives what has been once it is done.
+     * Checks a step and returns the number of the resulting history.
      *
-     * @param world as it is before the step
+     * @param world the world before the step
      */
     int check(World world, int actor, LocalStep step) {
         if (step.news() == 0) {
@@ -48,11 +48,13 @@ final class WorldProperties {
         return histories.number(history);
     }
 
-    /** Election safety and leader completeness. A term is won once; a leader has all that was committed before it. */
+    /**
+     * Election safety and leader completeness: a term has one leader, which has all entries committed in earlier terms.
+     */
     private History elected(History history, int actor, Member leader) {
         long term = leader.core.term();
         int known = history.leader(term);
-        require(known == 0, "ElectionSafety", "Member ", known, " was elected before in the same term: ", leader);
+        require(known == 0, "ElectionSafety", "Member ", known, " was already elected in the same term: ", leader);
         for (int index = 1; index <= logs.length(history.committed()); index++) {
             if (history.committedIn(index) < term) {
                 hasCommitted(history, index, leader);
@@ -66,17 +68,17 @@ final class WorldProperties {
                 logs.length(leader.log) >= index
                         && logs.prefix(leader.log, index) == logs.prefix(history.committed(), index),
                 "LeaderCompleteness",
-                "What was committed at ",
+                "The committed entry at index ",
                 index,
                 " is missing: ",
                 leader,
                 " has ",
                 logs.describe(leader.log),
-                ", committed was ",
+                ", but the committed log is ",
                 logs.describe(history.committed()));
     }
 
-    /** State machine safety: what is committed somewhere is what is committed elsewhere, at each index. */
+    /** State machine safety: all members commit the same entry at each index. */
     private History committed(World world, History history, int actor, Member before, Member after) {
         long index = after.core.commitIndex();
         int known = logs.length(history.committed());
@@ -87,7 +89,7 @@ final class WorldProperties {
                 after,
                 " has ",
                 logs.describe(after.log),
-                ", committed was ",
+                ", but the committed log is ",
                 logs.describe(history.committed()));
         if (index <= known) {
             return history;
@@ -105,7 +107,10 @@ final class WorldProperties {
         return next;
     }
 
-    /** In the configuration in effect, or the one before where that one came in the same step, after the commit. */
+    /**
+     * Checks against the current configuration, or the previous one if the current one was appended in the same step,
+     * after the commit.
+     */
     private void durableOnQuorum(World world, int actor, Member member) {
         ConfigurationAt current = member.core.configuration();
         boolean isChanging = current.index() > member.core.commitIndex();
@@ -114,7 +119,7 @@ final class WorldProperties {
                         || (isChanging
                                 && isDurableOnQuorum(world, actor, member, member.core.committedConfiguration())),
                 "CommittedIsDurableOnQuorum",
-                "It is not: ",
+                "The committed entries are not durable on a quorum: ",
                 member);
     }
 
@@ -127,7 +132,7 @@ final class WorldProperties {
         });
     }
 
-    /** §3.5: entries of the same index and term are the same, and so is everything before them. */
+    /** §3.5: two entries with the same index and term are identical, and so are all entries before them. */
     private void logsMatch(World world, int actor, Member member) {
         for (int other = 0; other < world.members.length; other++) {
             if (other != actor) {
@@ -154,7 +159,7 @@ final class WorldProperties {
         }
     }
 
-    /** What a follower acknowledges to a leader is that leader's, up to there, and on the follower's disk. */
+    /** The entries that a follower acknowledges must match the leader's log and be on the follower's disk. */
     private void acknowledged(World world, Member follower, LocalStep step) {
         for (int number : step.sent()) {
             Message message = messages.get(number);

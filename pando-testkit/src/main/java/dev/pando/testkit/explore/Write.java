@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a disk was asked for, and what is said once it is written.
+ * A pending disk write, and the messages to send once it is durable.
  *
- * @param persist null where something only waits for earlier writes
- * @param covered the log that the snapshot of a restart stands for; {@link Logs#EMPTY} if it is none
+ * @param persist the data to write, or null if the messages only wait for earlier writes
+ * @param covered the log covered by the snapshot that restarts the log, or {@link Logs#EMPTY} if there is no restart
  */
 record Write(@Nullable Persist persist, int covered, List<Message> messages) {}

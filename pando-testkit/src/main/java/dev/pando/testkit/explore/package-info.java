@@ -1,4 +1,4 @@
-/** Every order of events of a small cluster, breadth first, over the real rules. */
+/** A model checker that explores every order of events in a small cluster, breadth-first, using the real Raft core. */
 @NullMarked
 package dev.pando.testkit.explore;
 

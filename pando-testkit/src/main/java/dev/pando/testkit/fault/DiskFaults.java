@@ -19,13 +19,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What befalls disks. Stored data is damaged only where a later sync mark stands behind it: at the end of a log, damage
- * can't be told from a write that a crash has torn (docs/storage-format.md), so that a member may lose it in good faith.
+ * Injects disk faults. Stored data is corrupted only where a later sync mark follows it. At the end of a log,
+ * corruption is indistinguishable from a torn write (docs/reference/storage-format.md), so a correct member may discard
+ * that data.
  */
 final class DiskFaults {
     private static final int SECTOR_BYTES = 512;
 
-    /** Of a block with term and vote so many say something. */
+    /** The number of meaningful bytes in a block of the vote file. */
     private static final int VOTE_BYTES = 88;
 
     private final World world;
@@ -33,7 +34,7 @@ final class DiskFaults {
     private final ClusterHistory history;
     private final Happenings happenings;
 
-    /** Where something is stored that is well before the last sync mark: so many bytes, from the file's beginning or that of a block. */
+    /** A corruption target well before the last sync mark: a number of bytes from the start of a file or block. */
     private record Place(Path file, int bytes) {}
 
     DiskFaults(World world, Cluster cluster, ClusterHistory history, Happenings happenings) {
@@ -61,7 +62,7 @@ final class DiskFaults {
                 } else {
                     victim.stallLogFor(strike.lastsNanos());
                 }
-                lasting(strike, victim, isWhole ? "disk stalls" : "disk stalls for the log", () -> {});
+                lasting(strike, victim, isWhole ? "disk stalls" : "log I/O stalls", () -> {});
                 yield true;
             }
             case FAILED_WRITE -> {
@@ -71,7 +72,7 @@ final class DiskFaults {
             }
             case FAILED_SYNC -> {
                 victim.disk().failSync(1 + strike.dice().nextInt(5));
-                fails(strike, victim, "a sync will fail");
+                fails(strike, victim, "an fsync will fail");
                 yield true;
             }
             case FLIPPED_READ -> {
@@ -81,11 +82,11 @@ final class DiskFaults {
             }
             case FULL_DISK -> fill(strike, victim);
             case BIT_ROT, TRUNCATED_FILE, MISDIRECTED_WRITE -> damage(strike, victim);
-            default -> throw new IllegalArgumentException(strike.kind() + " is none of disks.");
+            default -> throw new IllegalArgumentException(strike.kind() + " is not a disk fault.");
         };
     }
 
-    /** The member stops when it comes upon it; its process is started again. */
+    /** Records a pending I/O failure. The member stops when it hits the failure, and is then restarted. */
     private void fails(Strike strike, Machine victim, String what) {
         cluster.disks().noteFailing(victim);
         happenings.happened(victim, what);
@@ -119,7 +120,7 @@ final class DiskFaults {
         });
     }
 
-    /** Done while the machine is off, so that it is found at the next start, or while it runs, and found whenever. */
+    /** Corrupts a file, either while the machine is off (detected at the next start) or while it runs. */
     private boolean damage(Strike strike, Machine victim) {
         if (!cluster.margin().maySpare(victim)) {
             return false;
@@ -150,7 +151,7 @@ final class DiskFaults {
         return true;
     }
 
-    /** Each of log and snapshot is what the other would be mended with. */
+    /** Also corrupts the snapshot, because the log and the snapshot are each used to repair the other. */
     private void rotSnapshotToo(Strike strike, Machine victim) throws IOException {
         Place snapshot = snapshot(victim);
         if (snapshot != null) {
@@ -160,7 +161,10 @@ final class DiskFaults {
         }
     }
 
-    /** Both copies of one of its two states, or of both: of less the member notices nothing. While it is off, or it might write them anew. */
+    /**
+     * Corrupts both copies of one or both states in the vote file; the member would not notice anything less. The
+     * machine is crashed first, because a running member might rewrite them.
+     */
     private boolean loseVote(Strike strike, Machine victim) {
         Path vote = victim.disk().files().keySet().stream()
                 .filter(path -> path.endsWith("vote"))
@@ -221,7 +225,7 @@ final class DiskFaults {
         return snapshot == null ? entry(strike, victim) : snapshot;
     }
 
-    /** The current snapshot. */
+    /** Returns the current snapshot file, or null. */
     private static @Nullable Place snapshot(Machine victim) {
         return victim.disk().files().descendingMap().entrySet().stream()
                 .filter(file -> file.getKey().toString().endsWith(".snapshot"))
@@ -230,7 +234,7 @@ final class DiskFaults {
                 .orElse(null);
     }
 
-    /** The file of some entry that a later sync mark stands behind, up to that entry's end. */
+    /** Picks an entry that a later sync mark follows, and returns its file up to the end of that entry. */
     private @Nullable Place entry(Strike strike, Machine victim) {
         MemberHistory member = history.on(victim);
         if (member == null || member.markedIndex() == 0) {
@@ -244,7 +248,7 @@ final class DiskFaults {
                 .toList();
         for (int i = 0; i < logs.size(); i++) {
             int at = indexOf(logs.get(i).getValue(), record);
-            // Where the last file ends, there the log does: that is no damage which anybody could see.
+            // Truncating the last file just looks like a shorter log, which no member could detect.
             boolean isLast = i == logs.size() - 1;
             if (at >= 0 && !(isLast && strike.kind() == FaultKind.TRUNCATED_FILE)) {
                 return new Place(logs.get(i).getKey(), at + record.length);

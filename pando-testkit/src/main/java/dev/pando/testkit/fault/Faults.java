@@ -11,7 +11,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Brings planned faults about, counts those that did come about, and heals everything in the end. */
+/** Injects the planned faults, counts those that were injected, and heals them all at the end of the run. */
 public final class Faults {
     private static final long BRING_BACK_NANOS = 1_000_000_000;
 
@@ -25,7 +25,11 @@ public final class Faults {
     private final Dice dice;
     private boolean isOver;
 
-    /** @param areClocksSound whether clocks may be relied on for leases */
+    /**
+     * Creates the injectors.
+     *
+     * @param areClocksSound whether clocks must stay accurate enough for leases
+     */
     public Faults(World world, Cluster cluster, ClusterHistory history, Happenings happenings, boolean areClocksSound) {
         this.world = world;
         this.cluster = cluster;
@@ -38,7 +42,7 @@ public final class Faults {
         bringBack();
     }
 
-    /** Most faults say when their victims come back; who is down for another reason does so sooner or later. */
+    /** Periodically restarts stopped members. Most faults schedule their own restart; this covers the rest. */
     private void bringBack() {
         world.time().schedule(BRING_BACK_NANOS, () -> {
             if (!isOver) {
@@ -48,7 +52,7 @@ public final class Faults {
         });
     }
 
-    /** Will come about at its time from now on, if anything is there that it can befall. */
+    /** Schedules a fault, relative to now. It is skipped if there is no suitable target at that time. */
     public void plan(PlannedFault fault) {
         world.time().schedule(fault.atNanos(), () -> {
             if (!isOver && comesAbout(Strike.of(fault))) {
@@ -92,17 +96,17 @@ public final class Faults {
         };
     }
 
-    /** By kind, those that came about. */
+    /** Returns the number of injected faults by kind. */
     public Map<FaultKind, Integer> counts() {
         return Collections.unmodifiableMap(counts);
     }
 
-    /** Whether some way is cut. */
+    /** Returns whether any network link is cut. */
     public boolean isPartitioned() {
         return network.isPartitioned();
     }
 
-    /** Nothing goes wrong any more, and everybody who is down and can comes back. */
+    /** Stops injecting faults and heals the network, the machines and their disks. */
     public void healAll() {
         isOver = true;
         network.healAll();

@@ -3,12 +3,12 @@ package dev.pando.testkit.fault;
 import dev.pando.testkit.world.Machine;
 import org.jspecify.annotations.Nullable;
 
-/** Hears of what faults do, for whoever draws it. */
+/** Receives descriptions of injected faults, for the trace. */
 public interface Happenings {
-    /** Something has happened, on a machine or (null) to all. */
+    /** Reports an instantaneous event on a machine, or on the whole cluster if {@code machine} is null. */
     void happened(@Nullable Machine machine, String what);
 
-    /** Something has begun that lasts. Gives a number for {@link #ended}. */
+    /** Reports the start of a lasting fault, and returns the number to pass to {@link #ended}. */
     long began(@Nullable Machine machine, String what);
 
     void ended(long number);

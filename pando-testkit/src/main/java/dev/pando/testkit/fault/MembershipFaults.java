@@ -18,30 +18,30 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Members that join, leave, are removed, lose all they had, and hand leadership over. */
+/** Injects membership faults: joins, departures, removals, data loss and leadership transfers. */
 final class MembershipFaults {
-    /** More would only make everything slow. */
+    /** Larger clusters would only slow down the run. */
     private static final int MAX_MEMBERS = 7;
 
-    /** How many transfers are to a named member. */
+    /** The share of transfers that name a target. */
     private static final int NAMED_PER_MILLE = 700;
 
-    /** How many removals happen while somebody whom they concern is cut off. */
+    /** The share of removals during which a member involved is isolated. */
     private static final int UNHEARD_PER_MILLE = 500;
 
-    /** How many changes of several members are bound to the configuration that they were made from. */
+    /** The share of reconfigurations that are conditional on the configuration they were based on. */
     private static final int BOUND_PER_MILLE = 300;
 
-    /** How many are to come about even if those who answer are no quorum then. */
+    /** The share of reconfigurations that are forced, even if the responsive members would not form a quorum. */
     private static final int FORCED_PER_MILLE = 200;
 
-    /** How many join as read replicas. */
+    /** The share of joins that add a read replica. */
     private static final int REPLICA_PER_MILLE = 250;
 
-    /** How many changes have a machine crash in their midst. */
+    /** The share of changes during which a machine crashes. */
     private static final int CRASHED_PER_MILLE = 300;
 
-    /** How long a change takes, more or less. */
+    /** The approximate duration of a change. */
     private static final long MIDST_NANOS = 300_000_000;
 
     private final Cluster cluster;
@@ -74,7 +74,7 @@ final class MembershipFaults {
             case RECONFIGURE -> reconfigure(strike);
             case REPLACE -> replace(strike);
             case MOVE -> move(strike);
-            default -> throw new IllegalArgumentException(strike.kind() + " is none of the membership.");
+            default -> throw new IllegalArgumentException(strike.kind() + " is not a membership fault.");
         };
     }
 
@@ -139,7 +139,7 @@ final class MembershipFaults {
         return true;
     }
 
-    /** Of anybody, to anybody, be it up, down, a learner, or the leader. */
+    /** Asks a random member to transfer leadership to a random target, which may be down, a learner or the leader. */
     private boolean transfer(Strike strike) {
         List<Machine> running = running();
         List<MemberHistory> targets = history.members().stream()
@@ -151,13 +151,13 @@ final class MembershipFaults {
         Machine asked = strike.dice().oneOf(running);
         MemberHistory target = strike.dice().oneOf(targets);
         boolean isNamed = strike.dice().happens(NAMED_PER_MILLE);
-        String to = isNamed ? target.machine().toString() : "anybody";
-        happenings.happened(asked, "is asked to have leadership handed to " + to);
+        String to = isNamed ? target.machine().toString() : "any member";
+        happenings.happened(asked, "is asked to transfer leadership to " + to);
         cluster.administration().transfer(asked, isNamed ? target : null);
         return true;
     }
 
-    /** Whoever is asked may be cut off, so that it asks in vain; or whoever is removed, so that it does not hear of it. */
+    /** May isolate the asked member, so that its request fails, or the removed member, so that it is not notified. */
     private boolean remove(Strike strike) {
         Machine victim = strike.victim(running(), cluster.leader());
         List<Machine> others =
@@ -175,7 +175,7 @@ final class MembershipFaults {
         return true;
     }
 
-    /** Sometimes one that takes part in a change crashes before it is over, or its leader does. */
+    /** Sometimes crashes a participant in a change, or the leader, before the change completes. */
     private void crashInTheMidst(Strike strike, Machine partaker) {
         if (strike.dice().happens(CRASHED_PER_MILLE)) {
             boolean isLeader = strike.dice().nextBoolean();
@@ -184,7 +184,7 @@ final class MembershipFaults {
         }
     }
 
-    /** Some voters become replicas, some replicas voters, and one member may go; all at once. */
+    /** Demotes some voters, promotes some replicas and possibly removes one member, all in one change. */
     private boolean reconfigure(Strike strike) {
         Machine leader = cluster.leader();
         MemberHistory leading = leader == null ? null : history.on(leader);
@@ -216,26 +216,30 @@ final class MembershipFaults {
         return true;
     }
 
-    /** Where whoever is asked is gone before the change is made, who was to go asks for that alone. */
+    /** If the asked member dies before the change is made, the member to be removed leaves alone; that must be safe. */
     private boolean mayGoAlone(@Nullable Machine victim) {
         return victim == null || cluster.margin().mayLeave(victim);
     }
 
-    /** What is asked for, as it is drawn up. */
+    /** A reconfiguration request under construction. */
     private static final class Draft {
         private final Configuration current;
         private final List<Change> changes = new ArrayList<>();
         private final List<Server> promoted = new ArrayList<>();
         private final Set<Machine> demoted = new LinkedHashSet<>();
 
-        /** Who goes. */
+        /** The member to remove, or null. */
         private @Nullable Machine victim;
 
         Draft(Configuration current) {
             this.current = current;
         }
 
-        /** @param luck 0 to 3 */
+        /**
+         * Possibly adds a change for this machine.
+         *
+         * @param luck a random number from 0 to 3 that selects the change
+         */
         void add(Machine machine, int luck) {
             MemberId member = Objects.requireNonNull(machine.member()).self().id();
             if (current.isReplica(member) && luck != 0) {
@@ -251,7 +255,7 @@ final class MembershipFaults {
         }
     }
 
-    /** One that is down for good already, or is from now on. */
+    /** Removes a member that is permanently down, crashing one first if there is none. */
     private boolean removeDead(Strike strike) {
         List<MemberId> lost = new ArrayList<>(cluster.administration().lost());
         if (lost.isEmpty()) {
@@ -260,7 +264,7 @@ final class MembershipFaults {
             if (victim == null || member == null || !cluster.margin().maySpare(victim)) {
                 return false;
             }
-            happenings.happened(victim, "crashes for good");
+            happenings.happened(victim, "crashes permanently");
             cluster.bury(victim);
             lost.add(member.id());
         }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What goes wrong between machines. Faults overlap: a way is open again when the last that has cut it is over. */
+/** Injects network faults. Faults can overlap: a link is restored when the last fault that cut it ends. */
 final class NetworkFaults {
     private static final long FLAP_NANOS = 400_000_000;
 
@@ -21,7 +21,7 @@ final class NetworkFaults {
     private final Cluster cluster;
     private final Happenings happenings;
 
-    /** Who has cut each way. */
+    /** The faults that are currently cutting each one-way link. */
     private final Map<Way, Set<Long>> cuts = new LinkedHashMap<>();
 
     private long lastCut;
@@ -51,7 +51,7 @@ final class NetworkFaults {
             case FLAPPING -> flapping(strike, machines);
             case BROKEN_CONNECTIONS -> broken(strike, machines);
             case LOSS, REPETITION, REORDERING, SLOW_NETWORK -> packets(strike);
-            default -> throw new IllegalArgumentException(strike.kind() + " is none of the network.");
+            default -> throw new IllegalArgumentException(strike.kind() + " is not a network fault.");
         };
     }
 
@@ -85,7 +85,7 @@ final class NetworkFaults {
         return victim != null && cutOff(victim, strike.lastsNanos());
     }
 
-    /** From everybody, for a time. */
+    /** Isolates a machine from all others for the given time. */
     boolean cutOff(Machine victim, long nanos) {
         List<Way> ways = new ArrayList<>();
         for (Machine other : cluster.everybody()) {
@@ -94,7 +94,7 @@ final class NetworkFaults {
                 ways.add(way(other, victim));
             }
         }
-        return cutFor(nanos, ways, victim, "is cut off");
+        return cutFor(nanos, ways, victim, "is isolated");
     }
 
     private boolean oneWay(Strike strike, List<Machine> machines) {
@@ -106,7 +106,8 @@ final class NetworkFaults {
         }
         boolean outward = strike.dice().nextBoolean();
         Way way = outward ? way(from, to) : way(to, from);
-        return cutFor(strike.lastsNanos(), List.of(way), from, "nothing comes from " + way.from() + " to " + way.to());
+        return cutFor(strike.lastsNanos(), List.of(way), from, "link from " + way.from() + " to " + way.to()
+                + " is cut");
     }
 
     private boolean chain(Strike strike, List<Machine> machines) {
@@ -135,7 +136,7 @@ final class NetworkFaults {
         List<Way> ways = List.of(way(a, b), way(b, a));
         long halfNanos = strike.dice().skewed(FLAP_NANOS / 20, FLAP_NANOS);
         for (long at = 0; at < strike.lastsNanos(); at += 2 * halfNanos) {
-            world.time().schedule(at, () -> cutFor(halfNanos, ways, a, "flaps to " + b));
+            world.time().schedule(at, () -> cutFor(halfNanos, ways, a, "link to " + b + " flaps"));
         }
         return true;
     }

@@ -14,14 +14,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What befalls processes and clocks. Who is down comes back after a while. */
+/** Injects process and clock faults. Stopped members are restarted after a while. */
 final class ProcessFaults implements Observer {
     private static final int CLOCK_PERCENT = 20;
 
-    /** With which leases still hold: two clocks differ by less than a tenth. */
+    /** A drift at which leases remain safe: any two clocks differ by less than 10%. */
     private static final int SOUND_CLOCK_PERCENT = 4;
 
-    /** Then each task takes up to 10 ms. */
+    /** At this slowdown factor, each task takes up to 10 ms. */
     private static final int MOST_SLOWNESS = 200;
 
     private final World world;
@@ -31,17 +31,17 @@ final class ProcessFaults implements Observer {
 
     private final boolean areClocksSound;
 
-    /** Strikes that wait for a snapshot to take the place of a log. */
+    /** Faults that are waiting for a snapshot installation. */
     private final ArrayDeque<Strike> atInstalls = new ArrayDeque<>();
 
-    /** Of the disk, in which the snapshot takes the log's place. */
+    /** The number of disk operations in a snapshot installation. */
     private static final int INSTALL_OPERATIONS = 12;
 
     /**
-     * Ready to strike.
+     * Creates the injector.
      *
-     * @param isOver whether nothing is to go wrong any more
-     * @param areClocksSound whether clocks may be relied on for leases: they don't leap, and are but a little fast or slow
+     * @param isOver whether fault injection has ended
+     * @param areClocksSound whether clocks must stay accurate enough for leases: no jumps, and only slight drift
      */
     ProcessFaults(World world, Cluster cluster, Happenings happenings, BooleanSupplier isOver, boolean areClocksSound) {
         this.isOver = isOver;
@@ -59,7 +59,7 @@ final class ProcessFaults implements Observer {
             if (strike != null) {
                 Machine victim = member.machine();
                 victim.disk().dieAtOperation(1 + strike.dice().nextInt(INSTALL_OPERATIONS));
-                happenings.happened(victim, "will crash while a snapshot takes the place of its log");
+                happenings.happened(victim, "will crash while installing a snapshot");
                 comesBack(strike, victim);
             }
         }
@@ -85,7 +85,7 @@ final class ProcessFaults implements Observer {
             case BLACKOUT -> blackout(strike);
             case PAUSE -> {
                 victim.pauseFor(strike.lastsNanos());
-                lasting(strike, victim, "stands still");
+                lasting(strike, victim, "is paused");
             }
             case SLOW_PROCESSOR -> {
                 victim.slowBy((int) strike.dice().skewed(2, MOST_SLOWNESS));
@@ -98,9 +98,9 @@ final class ProcessFaults implements Observer {
                     return false;
                 }
                 victim.leapClock(strike.lastsNanos());
-                happenings.happened(victim, "clock leaps by " + strike.lastsNanos() / 1_000_000 + " ms");
+                happenings.happened(victim, "clock jumps by " + strike.lastsNanos() / 1_000_000 + " ms");
             }
-            default -> throw new IllegalArgumentException(strike.kind() + " is none of processes.");
+            default -> throw new IllegalArgumentException(strike.kind() + " is not a process fault.");
         }
         return true;
     }
@@ -111,7 +111,7 @@ final class ProcessFaults implements Observer {
         comesBack(strike, victim);
     }
 
-    /** Whoever it is by then, if it still runs. */
+    /** After a delay, crashes the machine that the supplier then returns, if its member is still running. */
     void crashAfter(long nanos, Strike strike, Supplier<@Nullable Machine> victim) {
         world.time().schedule(nanos, () -> {
             Machine now = victim.get();
@@ -121,7 +121,7 @@ final class ProcessFaults implements Observer {
         });
     }
 
-    /** At one of the next things that it does to its disk, half done or not. */
+    /** Crashes the machine at one of its next disk operations, which may be left half done. */
     private void crashInWrite(Strike strike, Machine victim) {
         victim.disk().dieAtOperation(1 + strike.dice().nextInt(8));
         happenings.happened(victim, "will crash in a write");
@@ -131,7 +131,7 @@ final class ProcessFaults implements Observer {
     private void blackout(Strike strike) {
         List<Machine> all = new ArrayList<>(cluster.running());
         for (Machine machine : all) {
-            happenings.happened(machine, "crashes, as all do");
+            happenings.happened(machine, "crashes in a blackout");
             machine.crash();
         }
         for (Machine machine : all) {

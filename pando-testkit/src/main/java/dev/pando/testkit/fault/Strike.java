@@ -8,16 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One planned fault, as it comes about.
+ * A planned fault at the moment of its injection.
  *
- * @param dice of its own, so that leaving other faults out does not change whom it befalls
+ * @param dice the fault's own random source, so that omitting other faults does not change its target
  */
 record Strike(FaultKind kind, long lastsNanos, Dice dice) {
     static Strike of(PlannedFault fault) {
         return new Strike(fault.kind(), fault.lastsNanos(), new Dice(fault.luck()));
     }
 
-    /** One of these, the favourite as often as all others together; null if there is none. */
+    /** Picks the favourite half of the time, and otherwise a random machine. Returns null if the list is empty. */
     @Nullable Machine victim(List<Machine> machines, @Nullable Machine favourite) {
         if (machines.isEmpty()) {
             return null;

@@ -1,4 +1,4 @@
-/** How each kind of fault is brought about, and healed. */
+/** Injects and heals each kind of fault. */
 @NullMarked
 package dev.pando.testkit.fault;
 

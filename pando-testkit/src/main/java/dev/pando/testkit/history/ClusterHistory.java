@@ -26,8 +26,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all members of a run have logged, made durable and committed. It is kept from what each member's witness sees,
- * and observers are told of each step: before the history takes note of it, or after, as {@link Observer} says.
+ * Records what the members of a run have logged, made durable and committed, through each member's
+ * {@link CoreObserver}. Observers are notified of each step, before or after it is recorded, as documented in
+ * {@link Observer}.
  */
 public final class ClusterHistory {
     private static final int READ_ENTRIES = 100;
@@ -36,13 +37,17 @@ public final class ClusterHistory {
     private final List<Observer> observers = new ArrayList<>();
     private final Consumer<Violation> onViolation;
 
-    /** Machines whose disk was damaged. */
+    /** Machines whose disk has been corrupted. */
     private final Set<Machine> suspects = new HashSet<>();
 
-    /** The longest prefix ever known to be committed by anybody. Only grows, and never changes. */
+    /** The longest log prefix that any member has known to be committed. Append-only. */
     private final List<LogEntry> committed = new ArrayList<>();
 
-    /** @param onViolation hears what observers find; it must not throw, since members run around it */
+    /**
+     * Creates an empty history.
+     *
+     * @param onViolation receives the violations that observers find; must not throw, because members' code calls it
+     */
     public ClusterHistory(Consumer<Violation> onViolation) {
         this.onViolation = onViolation;
     }
@@ -55,22 +60,22 @@ public final class ClusterHistory {
         return Collections.unmodifiableCollection(members.values());
     }
 
-    /** Null where it has never run. */
+    /** Returns the member's history, or null if it has never run. */
     public @Nullable MemberHistory member(MemberId id) {
         return members.get(id);
     }
 
-    /** The longest prefix ever known to be committed by anybody. */
+    /** Returns the longest log prefix that any member has known to be committed. */
     public List<LogEntry> committed() {
         return Collections.unmodifiableList(committed);
     }
 
-    /** How long that is. */
+    /** Returns the length of the committed prefix. */
     public long committedIndex() {
         return committed.size();
     }
 
-    /** The member that runs or last ran on a machine, null if none has. */
+    /** Returns the member that runs or last ran on a machine, or null if there is none. */
     public @Nullable MemberHistory on(Machine machine) {
         MemberHistory last = null;
         for (MemberHistory member : members.values()) {
@@ -81,12 +86,12 @@ public final class ClusterHistory {
         return last;
     }
 
-    /** What is stored on a machine was damaged: some of it may not be readable. */
+    /** Records that data on a machine was corrupted and may be unreadable. */
     public void suspect(Machine machine) {
         suspects.add(machine);
     }
 
-    /** A log that was damaged there is as it was; or as a leader has it, where that was never committed. */
+    /** Records a log repair. The log is as it was before, except that uncommitted entries may now be a leader's. */
     public void mended(Machine machine) {
         MemberHistory member = on(machine);
         if (member != null) {
@@ -98,7 +103,7 @@ public final class ClusterHistory {
         }
     }
 
-    /** All copies of term and vote are damaged there. */
+    /** Records that all copies of the term and vote on a machine are corrupt. */
     public void voteLost(Machine machine) {
         MemberHistory member = on(machine);
         if (member != null) {
@@ -106,29 +111,29 @@ public final class ClusterHistory {
         }
     }
 
-    /** Something was mended while its member ran, or given up since a snapshot stands for it. */
+    /** Records an online repair: data was either restored, or discarded because a snapshot covers it. */
     public void mendedInUse(Machine machine) {
         MemberHistory member = on(machine);
         if (member == null || member.store == null) {
             return;
         }
         SnapshotStore.Snapshot snapshot = member.store.snapshots().current();
-        if (snapshot != null && snapshot.point().index() == member.store.baseIndex()) { // as it is after giving up
+        if (snapshot != null && snapshot.point().index() == member.store.baseIndex()) { // as after discarding
             member.givenUpIndex = Math.max(member.givenUpIndex, snapshot.point().index());
         }
     }
 
-    /** Nothing is damaged there any more. */
+    /** Records that the machine no longer has corrupt data. */
     public void isWhole(Machine machine) {
         suspects.remove(machine);
     }
 
-    /** Whether what is stored there may have been damaged, and nobody has come upon it yet. */
+    /** Returns whether the machine may have undetected corruption. */
     public boolean isSuspect(Machine machine) {
         return suspects.contains(machine);
     }
 
-    /** A member's data is gone or may be: what it had made durable does not count any more. */
+    /** Records that a member's data is or may be lost, so that its durable state is no longer relied on. */
     public void damaged(Machine machine) {
         for (MemberHistory member : members.values()) {
             if (member.machine() == machine) {
@@ -137,7 +142,7 @@ public final class ClusterHistory {
         }
     }
 
-    /** A machine's process is gone. */
+    /** Records that a machine's process has ended. */
     public void ended(Machine machine) {
         for (MemberHistory member : members.values()) {
             if (member.machine() == machine && member.isUp()) {
@@ -148,12 +153,12 @@ public final class ClusterHistory {
         }
     }
 
-    /** Time for what is too dear for every step. */
+    /** Runs the checks that are too expensive for every step. */
     public void scan() {
         tell(Observer::scan);
     }
 
-    /** Sees for the history what a member on this machine does. */
+    /** Returns an observer that records the actions of this machine's member. */
     public CoreObserver witness(Machine machine) {
         return new MemberWitness(machine);
     }
@@ -168,12 +173,12 @@ public final class ClusterHistory {
         }
     }
 
-    /** One process of a member. */
+    /** Records the actions of one member process. */
     private final class MemberWitness implements CoreObserver {
         private final Machine machine;
         private @Nullable MemberHistory known;
 
-        /** Damage that an earlier process has left as it is; null if none was met. */
+        /** Corruption that an earlier process left unrepaired, or null if none was encountered. */
         private @Nullable CorruptLogException givenUp;
 
         MemberWitness(Machine machine) {
@@ -183,7 +188,7 @@ public final class ClusterHistory {
         private MemberHistory member() {
             MemberHistory member = known;
             if (member == null) {
-                throw new IllegalStateException("A member does something before it begins.");
+                throw new IllegalStateException("A member event was reported before the member started.");
             }
             return member;
         }
@@ -224,7 +229,9 @@ public final class ClusterHistory {
             member.applied = point.index();
         }
 
-        /** What is damaged in the middle is found by whoever reads it; until then it counts as what it was. */
+        /**
+         * Reads the whole log. A corrupt entry is detected only when the member reads it, so its original is used here.
+         */
         private List<LogEntry> readAll(LogStore store, MemberHistory member) {
             List<LogEntry> entries = new ArrayList<>(prefix(member, store.baseIndex()));
             while (entries.size() < store.lastIndex()) {
@@ -238,12 +245,12 @@ public final class ClusterHistory {
             return entries;
         }
 
-        /** What a snapshot covers is what was committed, or the snapshot is wrong. */
+        /** Returns the committed prefix that a snapshot covers. A snapshot of uncommitted entries is a violation. */
         private List<LogEntry> prefix(MemberHistory member, long index) {
             if (index > committed.size()) {
                 onViolation.accept(new Violation(
                         "SnapshotIsCommitted",
-                        member + " has a snapshot up to " + index + ", and no more than " + committed.size()
+                        member + " has a snapshot up to " + index + ", but only " + committed.size()
                                 + " entries were ever committed"));
             }
             return committed.subList(0, (int) Math.min(index, committed.size()));
@@ -255,16 +262,16 @@ public final class ClusterHistory {
             } catch (IOException unreadable) {
                 if (!member.isDamaged() && !suspects.contains(machine) && !isGivenUp(unreadable, index, member)) {
                     onViolation.accept(
-                            new Violation("DurableIsFound", member + " can't read " + index + " again", unreadable));
+                            new Violation("DurableIsFound", member + " cannot read back entry " + index, unreadable));
                 }
-                // Of a batch that failed the first entries may be on disk for good, in the segment before, and nobody
-                // was told.
+                // The first entries of a failed batch may be durable in the previous segment without having been
+                // acknowledged.
                 List<LogEntry> written = index <= member.durable.size() ? member.durable : member.log;
                 return written.get((int) index - 1);
             }
         }
 
-        /** It is in the way of the entries behind it too, until the member has examined that segment. */
+        /** Discarded corruption also blocks reads of later entries, until the member has examined that segment. */
         private boolean isGivenUp(IOException unreadable, long index, MemberHistory member) {
             if (!(unreadable instanceof CorruptLogException damage)) {
                 return false;
@@ -294,7 +301,7 @@ public final class ClusterHistory {
             tell(observer -> observer.ready(member, ready));
             for (long index = committed.size() + 1L; index <= ready.commitIndex(); index++) {
                 if (index > member.log.size()) {
-                    break; // whoever checks commit indexes has said so
+                    break; // the commit index invariant has already reported this
                 }
                 LogEntry entry = member.log.get((int) index - 1);
                 tell(observer -> observer.commits(member, entry));

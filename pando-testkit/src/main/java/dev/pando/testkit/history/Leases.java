@@ -8,23 +8,23 @@ import java.util.Iterator;
 import java.util.Map;
 
 /**
- * Until which replicated time clients' sessions live, by the entries of a log that it is shown in order, one by one: told
- * from the format of the log alone, and plainly, as a second opinion on the sessions of members.
+ * Computes from log entries, given in order, the replicated time at which each client session expires. It is a simple
+ * implementation based only on the log format, used as an independent check on the members' session tables.
  */
 public final class Leases {
     private final Map<Long, Lease> leases = new HashMap<>();
 
     private record Lease(long ttlMs, long untilMs) {}
 
-    /** Whether entries of this session may follow, as far as a client's sessions expire. */
+    /** Returns whether this is a client session that is open and has not expired. */
     public boolean isLeased(long session) {
         return leases.containsKey(session);
     }
 
     /**
-     * The next entry.
+     * Processes the next entry.
      *
-     * @return whether a session has expired by it
+     * @return whether the entry caused a session to expire
      */
     public boolean next(LogEntry entry) {
         if (entry.kind() == EntryKind.SESSION && entry.payloadLength() == Long.BYTES) {

@@ -18,64 +18,78 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One member as seen from outside, over all its processes. Kept by {@link ClusterHistory}; observers only read it. */
+/**
+ * The externally observed state of one member, across restarts. {@link ClusterHistory} updates it; observers only read
+ * it.
+ */
 public final class MemberHistory {
     private final MemberId id;
     private final Machine machine;
 
-    /** What its rules take its log to be; on disk it may lag behind. */
+    /** The log as the Raft core sees it. The disk may lag behind. */
     final List<LogEntry> log = new ArrayList<>();
 
-    /** What its last {@link Ready.Persist} has cut from its log. */
+    /** The entries that the last {@link Ready.Persist} truncated. */
     private List<LogEntry> justCut = List.of();
 
-    /** Where configurations stand in {@link #log}. */
+    /** The configuration entries in {@link #log}. */
     private final ArrayDeque<LogEntry> configurations = new ArrayDeque<>();
 
-    /** What its store has called durable, over all its processes. */
+    /** The entries that the store has reported durable, across restarts. */
     final List<LogEntry> durable = new ArrayList<>();
 
-    /** What was durable before the last write, and before the one ahead of that: later sync marks stand behind it. */
+    /**
+     * The durable index before the last write, and ({@link #markedIndex}) before the one preceding it. Later sync marks
+     * follow those entries.
+     */
     private long durableBeforeLast;
 
     private long markedIndex;
 
-    /** Where cuts begin that were asked for and may not be on disk yet; a crash may have carried them out or not. */
+    /**
+     * The start indexes of requested truncations that may not be durable yet. After a crash, each may or may not have
+     * happened.
+     */
     final List<Long> cutsUnderWay = new ArrayList<>();
 
     HardState durableHardState = HardState.INITIAL;
 
-    /** Its rules, while its process runs. */
+    /** The Raft core, while the process runs. */
     @Nullable RaftCore core;
 
-    /** Its log on disk, while its process runs. */
+    /** The log store, while the process runs. */
     @Nullable LogStore store;
 
-    /** As of its last Ready, or since it began. */
+    /** The commit index at the last Ready, or at startup. */
     long reportedCommit;
 
-    /** Handed to its listeners since it began. */
+    /** The last index delivered to listeners since startup. */
     long applied;
 
-    /** It has led at some time since its last Ready. */
+    /** Whether the member has been leader at any time since its last Ready. */
     boolean hasLed;
 
-    /** The term that it led in at its last Ready, 0 if it did not. */
+    /** The term in which the member was leader at its last Ready, or 0. */
     long ledAtLastReady;
 
-    /** The term that it was in at its last Ready, or began with. */
+    /** The member's term at its last Ready, or at startup. */
     long termAtLastReady;
 
-    /** The latest term that it led in, 0 if it never has. */
+    /** The latest term in which the member was leader, or 0. */
     long lastLedTerm;
 
-    /** Its disk was wiped or damaged: it may have lost what it had made durable, as long as it says so. */
+    /**
+     * Whether the disk was wiped or corrupted. The member may then lose durable data, provided that it reports this.
+     */
     boolean damaged;
 
-    /** Up to where it did without its log when damage was last mended: that may be on its disk still, as it was. */
+    /** The index up to which the last repair discarded the log. The corrupt data may still be on disk. */
     long givenUpIndex;
 
-    /** Its disk has lost term and vote: it begins with others, and what it had voted for itself counts no more. */
+    /**
+     * Whether the stored term and vote were lost. The member restarts with new ones, and its votes for itself no longer
+     * count.
+     */
     boolean voteLost;
 
     MemberHistory(MemberId id, Machine machine) {
@@ -95,12 +109,12 @@ public final class MemberHistory {
         return core != null;
     }
 
-    /** Its rules; only while it is up. */
+    /** Returns the Raft core. The member must be up. */
     public RaftCore core() {
         return Objects.requireNonNull(core, "The member is down.");
     }
 
-    /** Reads what is on its disk, all after {@link #baseIndex}; only while it is up. */
+    /** Reads all entries after {@link #baseIndex} from disk. The member must be up. */
     public List<LogEntry> stored() throws IOException {
         LogStore open = Objects.requireNonNull(store, "The member is down.");
         List<LogEntry> entries = new ArrayList<>();
@@ -112,12 +126,12 @@ public final class MemberHistory {
         return entries;
     }
 
-    /** Up to where its log on disk was dropped; only while it is up. */
+    /** Returns the index up to which the stored log is compacted. The member must be up. */
     public long baseIndex() {
         return Objects.requireNonNull(store, "The member is down.").baseIndex();
     }
 
-    /** The term of an entry as its rules have it now; of what they have dropped, as it was. Only while it is up. */
+    /** Returns an entry's term from the Raft core, or from the history if it was compacted. The member must be up. */
     public long termInItsRules(long index) {
         boolean isDropped = index > 0 && index < core().baseIndex();
         return isDropped ? log.get((int) index - 1).term() : index == 0 ? 0 : core().termAt(index);
@@ -127,42 +141,42 @@ public final class MemberHistory {
         return core != null && core.role() == Role.LEADER;
     }
 
-    /** Whether it leads, or has led since its last Ready. */
+    /** Returns whether the member is leader or has been since its last Ready. */
     public boolean hasLed() {
         return hasLed || leads();
     }
 
-    /** The term that it led in at its last Ready, 0 if it did not. */
+    /** Returns the term in which the member was leader at its last Ready, or 0. */
     public long ledAtLastReady() {
         return ledAtLastReady;
     }
 
-    /** The term that it was in at its last Ready, or began with. */
+    /** Returns the member's term at its last Ready, or at startup. */
     public long termAtLastReady() {
         return termAtLastReady;
     }
 
-    /** The latest term that it led in, over all its processes; 0 if it never has. */
+    /** Returns the latest term in which the member was leader, across restarts, or 0. */
     public long lastLedTerm() {
         return lastLedTerm;
     }
 
-    /** What its rules take its log to be. */
+    /** Returns the log as the Raft core sees it. */
     public List<LogEntry> log() {
         return log;
     }
 
-    /** What its last {@link Ready.Persist} has cut from its log. */
+    /** Returns the entries that the last {@link Ready.Persist} truncated. */
     public List<LogEntry> justCut() {
         return justCut;
     }
 
-    /** What its store has called durable, over all its processes. */
+    /** Returns the entries that the store has reported durable, across restarts. */
     public List<LogEntry> durable() {
         return durable;
     }
 
-    /** How much of {@link #durable} must be found after a crash now: all but what a cut may have taken. */
+    /** Returns how much of {@link #durable} must survive a crash now: all but what a pending truncation may remove. */
     public long firmIndex() {
         long firm = durable.size();
         for (long cut : cutsUnderWay) {
@@ -171,7 +185,7 @@ public final class MemberHistory {
         return firm;
     }
 
-    /** Up to where what is durable has a sync mark of a later write behind it, so that damage to it is seen as such. */
+    /** Returns the last durable index that a later write's sync mark follows, so that corruption is detectable. */
     public long markedIndex() {
         return Math.min(markedIndex, firmIndex());
     }
@@ -190,17 +204,17 @@ public final class MemberHistory {
         return durableHardState;
     }
 
-    /** The commit index of its last Ready, or the one that it began with. */
+    /** Returns the commit index at the last Ready, or at startup. */
     public long reportedCommit() {
         return reportedCommit;
     }
 
-    /** The file of its disk on which a write or sync has failed since it was started, null if none has. */
+    /** Returns the file on which a write or fsync has failed since startup, or null. */
     public @Nullable Path failed() {
         return machine.disk().failed();
     }
 
-    /** Up to where it has applied the log since it began. */
+    /** Returns the last index applied since startup. */
     public long applied() {
         return applied;
     }
@@ -209,12 +223,15 @@ public final class MemberHistory {
         return damaged;
     }
 
-    /** Whether its disk has lost term and vote since it last began. Its candidacies, if there were any, ended with its process. */
+    /**
+     * Returns whether the stored term and vote were lost since the last start. Any candidacy of the member ended with
+     * its process.
+     */
     public boolean hasLostItsVote() {
         return voteLost;
     }
 
-    /** Whether an entry with this index and term is durable here; true at index 0. */
+    /** Returns whether an entry with this index and term is durable. Always true for index 0. */
     public boolean holds(long index, long term) {
         return index == 0
                 || (index <= durable.size() && durable.get((int) index - 1).term() == term);
@@ -238,7 +255,7 @@ public final class MemberHistory {
         noteConfigurations(persist.entries());
     }
 
-    /** Its rules go on from a snapshot: what that covers is what was committed. */
+    /** Restarts the log from a snapshot, which covers the given committed entries. */
     void restart(List<LogEntry> covered) {
         int same = 0;
         while (same < log.size() && same < covered.size() && log.get(same).equals(covered.get(same))) {
@@ -249,7 +266,7 @@ public final class MemberHistory {
         begin(covered);
     }
 
-    /** Its rules begin with this log. */
+    /** Sets the log with which the Raft core starts. */
     void begin(List<LogEntry> found) {
         log.clear();
         log.addAll(found);
@@ -261,7 +278,7 @@ public final class MemberHistory {
         entries.stream().filter(entry -> entry.kind() == EntryKind.CONFIG).forEach(configurations::add);
     }
 
-    /** The last configuration in its log up to an index; null if there is none. */
+    /** Returns the last configuration entry at or before an index, or null. */
     public @Nullable LogEntry configuration(long upTo) {
         Iterator<LogEntry> latestFirst = configurations.descendingIterator();
         while (latestFirst.hasNext()) {

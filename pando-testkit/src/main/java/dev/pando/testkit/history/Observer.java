@@ -9,51 +9,51 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import java.util.List;
 
-/** Is told what members do. Throws a {@link dev.pando.testkit.Violation} where something is not as it must be. */
+/** Observes the actions of members, and throws a {@link dev.pando.testkit.Violation} if a check fails. */
 public interface Observer {
     /**
-     * A member's rules begin with what its store has found. The history still has what was durable before.
+     * Called when a member starts from its recovered state. The history still holds the previous durable state.
      *
-     * @param found all entries
+     * @param found all recovered entries
      */
     default void begins(MemberHistory member, HardState foundHardState, List<LogEntry> found) {}
 
-    /** An event is about to be stepped. */
+    /** Called before the Raft core processes an event. */
     default void steps(MemberHistory member, Event event) {}
 
     /**
-     * The rules have given something out. {@link MemberHistory#log} has it, {@link MemberHistory#reportedCommit} is still
-     * that of the Ready before.
+     * Called when the Raft core emits a Ready. {@link MemberHistory#log} already includes it, while
+     * {@link MemberHistory#reportedCommit} is still that of the previous Ready.
      */
     default void ready(MemberHistory member, Ready ready) {}
 
-    /** An entry has been committed that was not known to be before, by this member. They come in order of index. */
+    /** Called, in index order, when this member is the first to commit an entry. */
     default void commits(MemberHistory member, LogEntry entry) {}
 
-    /** The store says that this is durable. {@link MemberHistory#durable} does not have it yet. */
+    /** Called when the store reports a write as durable, before {@link MemberHistory#durable} includes it. */
     default void wrote(MemberHistory member, Ready.Persist persist) {}
 
-    /** A message is about to be handed to the network. */
+    /** Called before a message is passed to the network. */
     default void sends(MemberHistory member, Message message) {}
 
-    /** All of a snapshot has come from another member. */
+    /** Called when a complete snapshot has been received from another member. */
     default void fetched(MemberHistory member, MemberId from) {}
 
     /**
-     * A snapshot is about to take the place of what would have been applied up to its index. {@link MemberHistory#applied} is
-     * still what it was before.
+     * Called before a snapshot is installed in place of applying the entries that it covers.
+     * {@link MemberHistory#applied} still has its previous value.
      */
     default void installs(MemberHistory member, SnapshotPoint point) {}
 
-    /** What a read has to see is about to be told on the strength of this leader's lease alone. */
+    /** Called before this leader serves a read index based only on its lease. */
     default void servesByLease(MemberHistory member) {}
 
-    /** Entries are about to be applied. {@link MemberHistory#applied} is still what it was before. */
+    /** Called before entries are applied. {@link MemberHistory#applied} still has its previous value. */
     default void applies(MemberHistory member, List<LogEntry> entries) {}
 
-    /** A member's process is about to be gone. */
+    /** Called before a member's process ends. */
     default void ends(MemberHistory member) {}
 
-    /** Time for what is too dear for every step. */
+    /** Called periodically, for checks that are too expensive for every step. */
     default void scan() {}
 }

@@ -1,4 +1,4 @@
-/** What each member of a run has logged, made durable and committed, as seen from outside. */
+/** Records what each member of a run has logged, made durable and committed, as observed from outside. */
 @NullMarked
 package dev.pando.testkit.history;
 

@@ -5,7 +5,7 @@ import dev.pando.core.message.Message.AppendResponse;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 
-/** A follower acknowledges no more than is on its disk and the same as in the leader's log (§3.5, §3.8). */
+/** Checks that a follower acknowledges only entries that are durable and match the leader's log (§3.5, §3.8). */
 final class AcknowledgedIsDurable extends Invariant {
     private final ClusterHistory history;
 
@@ -19,7 +19,7 @@ final class AcknowledgedIsDurable extends Invariant {
             return;
         }
         if (response.term() < member.core().term()) {
-            return; // it waited for a write, and the same write may have cut what it speaks of: as if it had come late
+            return; // it waited for a write that may have truncated those entries; equivalent to a late message
         }
         check(
                 response.index() <= member.durable().size(),
@@ -27,12 +27,12 @@ final class AcknowledgedIsDurable extends Invariant {
                 member,
                 response.index(),
                 member.durable().size());
-        // Judged as it is sent: it may come late, when another leader has replaced what it speaks of.
+        // Checked when sent, because by the time it arrives another leader may have replaced those entries.
         MemberHistory leader = history.member(response.to());
         if (leader != null && leader.leads() && leader.core().term() == response.term()) {
             boolean isSame = response.index() <= leader.core().lastIndex()
                     && member.holds(response.index(), leader.termInItsRules(response.index()));
-            check(isSame, "%s acknowledges up to %s to %s, whose log is another", member, response.index(), leader);
+            check(isSame, "%s acknowledges up to %s to %s, whose log differs", member, response.index(), leader);
         }
     }
 }

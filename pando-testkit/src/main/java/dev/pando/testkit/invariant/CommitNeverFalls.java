@@ -9,7 +9,9 @@ import dev.pando.testkit.history.MemberHistory;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A member's commit index never falls while it runs, and nothing committed is cut from its log (§3.5). */
+/**
+ * Checks that a running member's commit index never decreases, and that committed entries are never truncated (§3.5).
+ */
 final class CommitNeverFalls extends Invariant {
     private final ClusterHistory history;
 
@@ -22,13 +24,13 @@ final class CommitNeverFalls extends Invariant {
         long commitIndex = member.core().commitIndex();
         check(
                 commitIndex <= history.committed().size(),
-                "%s begins with %s as committed, but only %s ever was",
+                "%s starts with commit index %s, but only %s entries were ever committed",
                 member,
                 commitIndex,
                 history.committed().size());
     }
 
-    /** In which term each entry was first committed. */
+    /** The term in which each entry was first committed. */
     private final List<Long> terms = new ArrayList<>();
 
     @Override
@@ -39,11 +41,11 @@ final class CommitNeverFalls extends Invariant {
     @Override
     public void ready(MemberHistory member, Ready ready) {
         long before = member.reportedCommit();
-        check(ready.commitIndex() >= before, "%s had committed up to %s", member, before);
+        check(ready.commitIndex() >= before, "%s lowers its commit index from %s", member, before);
         Ready.Persist persist = ready.persist();
         check(
                 persist == null || persist.truncateFrom() == 0 || persist.truncateFrom() > before,
-                "%s cuts committed entries from %s on",
+                "%s truncates committed entries from index %s",
                 member,
                 persist == null ? 0 : persist.truncateFrom());
         SnapshotPoint restart = persist == null ? null : persist.restart();
@@ -59,8 +61,9 @@ final class CommitNeverFalls extends Invariant {
     }
 
     /**
-     * A leader of an earlier term may still replace on a member what a later one has committed elsewhere (§3.6.2); of
-     * several terms that it has passed since its last Ready the earliest may be the one.
+     * A leader of an earlier term may still overwrite an entry on one member that a later leader has committed
+     * elsewhere (§3.6.2). If the member passed through several terms since its last Ready, the earliest may be
+     * responsible.
      */
     private void cutsNothingCommitted(MemberHistory member, LogEntry entry) {
         if (entry.index() <= history.committedIndex()) {
@@ -68,7 +71,7 @@ final class CommitNeverFalls extends Invariant {
             boolean isCommitted = entry.equals(history.committed().get(place));
             check(
                     !isCommitted || member.termAtLastReady() < terms.get(place),
-                    "%s cuts %s, which is committed",
+                    "%s truncates %s, which is committed",
                     member,
                     entry);
         }

@@ -4,7 +4,10 @@ import dev.pando.core.Ready;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 
-/** A leader commits by counting only entries of its own term, and what comes before them with them (§3.6.2). */
+/**
+ * Checks that a leader commits only entries of its own term by counting replicas. Earlier entries are committed
+ * indirectly (§3.6.2).
+ */
 final class CommitsItsOwnTerm extends Invariant {
     private final ClusterHistory history;
 

@@ -8,7 +8,7 @@ import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader commits is on the disks of a quorum by then (§3.6.2, §3.8). */
+/** Checks that an entry is durable on a quorum by the time a leader commits it (§3.6.2, §3.8). */
 final class CommittedIsDurable extends Invariant {
     private final ClusterHistory history;
 
@@ -17,8 +17,8 @@ final class CommittedIsDurable extends Invariant {
     }
 
     /**
-     * By the configuration in effect, or by the one before, if that one came in the same step after the commit. Also where
-     * the leader has stepped down in the same step: it resigns when its own removal is committed.
+     * Uses the current configuration, or the previous one if the current one was appended in the same step, after the
+     * commit. Also covers a leader that stepped down in the same step, as it does when its own removal is committed.
      */
     @Override
     public void ready(MemberHistory member, Ready ready) {

@@ -5,7 +5,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.testkit.history.MemberHistory;
 import java.util.List;
 
-/** A member applies every entry, in order, each once while it runs (§3.5). */
+/** Checks that a running member applies every entry exactly once and in order (§3.5). */
 final class DeliveryInOrder extends Invariant {
     @Override
     public void installs(MemberHistory member, SnapshotPoint point) {
@@ -16,7 +16,7 @@ final class DeliveryInOrder extends Invariant {
     public void applies(MemberHistory member, List<LogEntry> entries) {
         long next = member.applied() + 1;
         for (LogEntry entry : entries) {
-            check(entry.index() == next, "%s applies %s, where %s is next", member, entry, next);
+            check(entry.index() == next, "%s applies %s, but the next index is %s", member, entry, next);
             next++;
         }
     }

@@ -6,7 +6,7 @@ import dev.pando.testkit.history.MemberHistory;
 import java.util.HashMap;
 import java.util.Map;
 
-/** At most one leader is elected in a term (figure 3.2; §3.6.3). */
+/** Checks that at most one leader is elected per term (figure 3.2; §3.6.3). */
 final class ElectionSafety extends Invariant {
     private final Map<Long, MemberId> leaders = new HashMap<>();
 

@@ -4,10 +4,10 @@ import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.Observer;
 import org.jspecify.annotations.Nullable;
 
-/** Something that must hold at every step, whatever happens. Its class's name is that of its violations. */
+/** A property that must hold at every step. Violations are reported under the simple name of the subclass. */
 abstract class Invariant implements Observer {
 
-    /** Demands something; the sentence is only made where it is not so. */
+    /** Throws a violation unless the condition holds. The message is formatted only on failure. */
     @SuppressWarnings("AnnotateFormatMethod") // the annotation is not among the dependencies
     final void check(boolean holds, String sentence, @Nullable Object... arguments) {
         if (!holds) {

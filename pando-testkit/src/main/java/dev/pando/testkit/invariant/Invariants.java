@@ -5,15 +5,15 @@ import dev.pando.testkit.history.Observer;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** All of them. */
+/** The list of all invariants. */
 public final class Invariants {
     private Invariants() {}
 
     /**
-     * New ones, for one run.
+     * Creates the invariant checkers for one run.
      *
-     * @param nowNanos virtual time
-     * @param tickMs of all members
+     * @param nowNanos supplies the virtual time
+     * @param tickMs the tick interval of all members
      */
     public static List<Observer> of(ClusterHistory history, LongSupplier nowNanos, int tickMs) {
         return List.of(

@@ -3,7 +3,7 @@ package dev.pando.testkit.invariant;
 import dev.pando.core.Ready;
 import dev.pando.testkit.history.MemberHistory;
 
-/** A leader never overwrites or drops entries of its own log; it only appends (figure 3.2; §3.5). */
+/** Checks that a leader only appends to its log, and never overwrites or deletes entries (figure 3.2; §3.5). */
 final class LeaderAppendOnly extends Invariant {
     @Override
     public void ready(MemberHistory member, Ready ready) {
@@ -12,11 +12,11 @@ final class LeaderAppendOnly extends Invariant {
                 member.leads() && member.ledAtLastReady() == member.core().term();
         check(
                 persist == null || persist.restart() == null || !hasLedThroughout,
-                "%s drops its own log for a snapshot",
+                "%s replaces its log with a snapshot while it is leader",
                 member);
         check(
                 persist == null || persist.truncateFrom() == 0 || !hasLedThroughout,
-                "%s cuts its own log from %s on",
+                "%s truncates its log from index %s while it is leader",
                 member,
                 persist == null ? 0 : persist.truncateFrom());
     }

@@ -6,11 +6,11 @@ import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 import java.util.List;
 
-/** What was committed is in the logs of all later leaders (figure 3.2; §3.6). */
+/** Checks that every committed entry is in the logs of all later leaders (figure 3.2; §3.6). */
 final class LeaderCompleteness extends Invariant {
     private final ClusterHistory history;
 
-    /** Of all leaders that were seen. */
+    /** The highest term of any leader seen. */
     private long lastTerm;
 
     LeaderCompleteness(ClusterHistory history) {

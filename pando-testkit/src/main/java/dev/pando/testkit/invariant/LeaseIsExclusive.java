@@ -3,7 +3,7 @@ package dev.pando.testkit.invariant;
 import dev.pando.core.Ready;
 import dev.pando.testkit.history.MemberHistory;
 
-/** As long as a leader relies on its lease, nobody has been elected after it (§6.4.1). */
+/** Checks that no later leader has been elected while a leader relies on its lease (§6.4.1). */
 final class LeaseIsExclusive extends Invariant {
     private long lastLedTerm;
 
@@ -18,7 +18,7 @@ final class LeaseIsExclusive extends Invariant {
     public void servesByLease(MemberHistory member) {
         check(
                 lastLedTerm <= member.core().term(),
-                "%s relies on its lease of term %s, and somebody leads in term %s",
+                "%s relies on its lease of term %s, but a leader was elected in term %s",
                 member,
                 member.core().term(),
                 lastLedTerm);

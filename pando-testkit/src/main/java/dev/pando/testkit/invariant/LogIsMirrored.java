@@ -6,8 +6,8 @@ import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 
 /**
- * What the rules know of their log, and what they have asked to be written, are the same (decision 0001). Every other
- * invariant looks at the latter. Dear, so done at intervals.
+ * Checks that the Raft core's view of its log matches the writes that it has requested, which all other invariants are
+ * based on. The check is expensive, so it runs periodically.
  */
 final class LogIsMirrored extends Invariant {
     private final ClusterHistory history;
@@ -27,23 +27,23 @@ final class LogIsMirrored extends Invariant {
 
     private void scan(MemberHistory member) {
         RaftCore core = member.core();
-        check(core.durableIndex() <= member.durable().size(), "%s takes more for durable than is", member);
+        check(core.durableIndex() <= member.durable().size(), "%s has a durable index beyond what is on disk", member);
         if (core.hasReady()) {
-            return; // what was cut or appended since the last Ready is not in the mirror yet
+            return; // changes since the last Ready are not mirrored yet
         }
         check(
                 core.lastIndex() == member.log().size(),
-                "%s has asked for %s entries",
+                "%s has a last index that differs from the %s entries it asked to write",
                 member,
                 member.log().size());
         for (LogEntry entry :
                 member.log().subList((int) core.baseIndex(), member.log().size())) {
-            check(core.termAt(entry.index()) == entry.term(), "%s has another term at %s", member, entry);
+            check(core.termAt(entry.index()) == entry.term(), "%s has a different term for %s", member, entry);
         }
         LogEntry configuration = member.configuration(member.log().size());
         check(
                 core.configuration().index() == (configuration == null ? 0 : configuration.index()),
-                "%s goes by the configuration at %s, the last one is %s",
+                "%s uses the configuration at index %s, but the latest is %s",
                 member,
                 core.configuration().index(),
                 configuration);

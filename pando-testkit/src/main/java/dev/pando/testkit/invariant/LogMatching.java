@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Logs that have an entry with the same index and term are the same up to there (figure 3.2; §3.5). */
+/** Checks that two logs with an entry of the same index and term are identical up to it (figure 3.2; §3.5). */
 final class LogMatching extends Invariant {
-    /** Each entry ever appended anywhere, with the term of its predecessor, by index and term: the rest is induction. */
+    /** Every entry ever appended and its predecessor's term, by index and term. The property follows by induction. */
     private final Map<Position, Appended> appended = new HashMap<>();
 
     private record Position(long index, long term) {}

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Counts by hand: what is checked with the arithmetic of the rules would agree with their mistakes. */
+/** A naive quorum implementation for checks. Reusing the Raft core's arithmetic would hide the core's mistakes. */
 public final class Majorities {
     private Majorities() {}
 
-    /** In joint consensus a majority of each half (§4.3). */
+    /** Returns whether the members form a quorum. Joint consensus needs a majority of both voter sets (§4.3). */
     public static boolean isQuorum(Configuration configuration, Predicate<MemberId> in) {
         return isMajority(configuration.voters(), in)
                 && (configuration.outgoing().isEmpty() || isMajority(configuration.outgoing(), in));
     }
 
-    /** Tries every set of servers: none may be a quorum of the one while the others are a quorum of the other. */
+    /** Returns whether all quorums of the two configurations intersect, by trying every subset of servers. */
     public static boolean overlap(Configuration one, Configuration other) {
         List<MemberId> all = Stream.of(one, other)
                 .flatMap(configuration -> configuration.servers().stream())

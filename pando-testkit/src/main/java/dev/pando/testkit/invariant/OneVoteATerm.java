@@ -11,13 +11,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A member gives at most one vote in a term, over all its restarts (§3.4). A candidate gives its own to itself. */
+/** Checks that a member casts at most one vote per term, across restarts (§3.4). A candidate votes for itself. */
 final class OneVoteATerm extends Invariant {
     private final Map<Ballot, MemberId> votes = new HashMap<>();
 
     private record Ballot(MemberId voter, long term) {}
 
-    /** Who has lost its vote goes on in a term after which nobody can win by what it has voted: it may vote there once more. */
+    /**
+     * A member that lost its vote resumes in a term after which its earlier votes cannot decide an election, so it may
+     * vote again in those later terms.
+     */
     @Override
     public void begins(MemberHistory member, HardState found, List<LogEntry> entries) {
         if (member.hasLostItsVote()) {

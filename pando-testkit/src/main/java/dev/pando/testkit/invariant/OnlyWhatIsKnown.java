@@ -15,18 +15,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * No member gets anything from a protocol level that it does not know, nor goes on with it: neither the configuration that raises the level,
- * nor what stands behind that, in entries or in a snapshot. The level never falls along a log, and rises only when all members know the next one
- * (D15).
+ * Checks that no member receives or runs with data from a protocol level that it does not support: neither the
+ * configuration that raises the level nor anything after it, in entries or in a snapshot. Also checks that the level
+ * never decreases along a log, and increases only when all members support the next level.
  */
 final class OnlyWhatIsKnown extends Invariant {
-    /** The highest level that each member has ever known: it may have gone back just now, which nobody can have noticed. */
+    /** The highest level that each member has ever supported. A recent downgrade cannot be known to the others. */
     private final Map<MemberId, Integer> everKnown = new TreeMap<>();
 
     @Override
     public void begins(MemberHistory member, HardState foundHardState, List<LogEntry> found) {
         everKnown.merge(member.id(), member.machine().highestLevel(), Math::max);
-        checkKnows(member, member.core().configuration().configuration(), "begins with");
+        checkKnows(member, member.core().configuration().configuration(), "starts with");
     }
 
     @Override
@@ -63,7 +63,7 @@ final class OnlyWhatIsKnown extends Invariant {
                 int known = everKnown.getOrDefault(server.id(), 0);
                 check(
                         known >= now.level(),
-                        "%s has protocol level %s, and %s never knew more than %s",
+                        "%s has protocol level %s, but %s never supported more than %s",
                         member,
                         now.level(),
                         server,
@@ -75,7 +75,7 @@ final class OnlyWhatIsKnown extends Invariant {
     private void checkKnows(MemberHistory member, Configuration configuration, String what) {
         check(
                 configuration.level() <= member.machine().highestLevel(),
-                "%s knows protocol level %s, and %s %s",
+                "%s supports protocol level %s, but %s %s",
                 member,
                 member.machine().highestLevel(),
                 what,

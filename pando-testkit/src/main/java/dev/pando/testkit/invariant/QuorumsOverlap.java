@@ -8,9 +8,15 @@ import dev.pando.core.membership.Server;
 import dev.pando.testkit.history.MemberHistory;
 
 /**
- * Any quorum of a configuration overlaps with any of its predecessor (§4.1), a joint one is followed by what it leads to
- * (§4.3), and none comes twice; a leader makes one only after an entry of its own term is committed (erratum of 2015) and
- * its predecessor is; no two servers have one address.
+ * Checks the rules for configuration changes.
+ *
+ * <ul>
+ *   <li>The quorums of consecutive configurations intersect (§4.1).
+ *   <li>A joint configuration is followed by its target (§4.3), and consecutive configurations differ.
+ *   <li>A leader appends a configuration only after committing an entry of its own term (2015 erratum) and the previous
+ *       configuration.
+ *   <li>No two servers share an address.
+ * </ul>
  */
 final class QuorumsOverlap extends Invariant {
     @Override
@@ -31,7 +37,7 @@ final class QuorumsOverlap extends Invariant {
         check(
                 now.servers().stream().map(Server::address).distinct().count()
                         == now.servers().size(),
-                "%s has a configuration in which two servers have one address: %s",
+                "%s has a configuration in which two servers share an address: %s",
                 member,
                 now);
         LogEntry previous = member.configuration(entry.index() - 1);
@@ -45,10 +51,10 @@ final class QuorumsOverlap extends Invariant {
                 member,
                 now,
                 before);
-        check(!now.equals(before), "%s has %s twice", member, now);
+        check(!now.equals(before), "%s has %s twice in a row", member, now);
         check(
                 !before.isJoint() || now.equals(before.settled()),
-                "%s has %s after the joint %s, which leads elsewhere",
+                "%s has %s after the joint %s, which has a different target",
                 member,
                 now,
                 before);

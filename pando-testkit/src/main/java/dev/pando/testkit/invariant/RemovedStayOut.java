@@ -9,7 +9,7 @@ import dev.pando.testkit.history.MemberHistory;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Whoever was removed by a committed configuration is in none that is committed later: an id is used once. */
+/** Checks that a member removed by a committed configuration is in no later committed one: ids are never reused. */
 final class RemovedStayOut extends Invariant {
     private Configuration last = Configuration.EMPTY;
     private final Set<MemberId> removed = new HashSet<>();

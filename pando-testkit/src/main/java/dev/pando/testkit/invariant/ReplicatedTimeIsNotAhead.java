@@ -8,19 +8,20 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * From one committed entry to the next no more replicated time passes than has passed since the earlier one was appended (design:
- * D9), but for what the clocks are fast and for the ticks in which it is counted. Whoever lets something last is sure that it has.
+ * Checks that replicated time does not run ahead of real time. Between two committed entries it may advance by at most
+ * the time since the earlier one was appended, allowing for fast clocks and tick granularity. Code that waits for a
+ * duration of replicated time can thus rely on that duration having passed.
  */
 final class ReplicatedTimeIsNotAhead extends Invariant {
     private static final double FASTEST_CLOCK = 1.2;
 
-    /** One that was begun, and one for a clock that leaps: it goes off early. */
+    /** The tolerance: one partly elapsed tick, and one that fires early after a clock jump. */
     private static final int TICKS = 2;
 
     private final LongSupplier nowNanos;
     private final int tickMs;
 
-    /** When entries that are not committed yet were first seen. */
+    /** The time at which each uncommitted entry was first seen. */
     private final Map<Place, Long> appendedNanos = new HashMap<>();
 
     private long lastMs;

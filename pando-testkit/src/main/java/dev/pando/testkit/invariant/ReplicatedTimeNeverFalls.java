@@ -3,7 +3,7 @@ package dev.pando.testkit.invariant;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.testkit.history.MemberHistory;
 
-/** Along the log replicated time never falls (design: D9), whoever leads. */
+/** Checks that replicated time never decreases along the log, across leader changes. */
 final class ReplicatedTimeNeverFalls extends Invariant {
     private long lastMs;
 

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * In the committed log a session's numbers follow one another from 1, each once, after its opening, and before it has
- * expired if it is a client's (§6.3). That its id is opened once more, by a request that came late, begins no new numbers.
+ * Checks that each session's sequence numbers in the committed log run from 1 without gaps or duplicates, after the
+ * session opens and, for a client session, before it expires (§6.3). A late request that opens the same id again does
+ * not reset the sequence.
  */
 final class SessionsInSequence extends Invariant {
     private final Map<Long, Long> last = new HashMap<>();
@@ -23,7 +24,7 @@ final class SessionsInSequence extends Invariant {
         long session = entry.session();
         if (entry.kind() == EntryKind.SESSION) {
             last.putIfAbsent(session, 0L);
-            check(!leases.isLeased(session), "%s commits %s of a session that is open", member, entry);
+            check(!leases.isLeased(session), "%s commits %s for a session that is already open", member, entry);
         } else if (session != 0) {
             long before = last.getOrDefault(session, -1L);
             check(before != -1, "%s commits %s of a session that was not opened", member, entry);
@@ -35,7 +36,7 @@ final class SessionsInSequence extends Invariant {
             if (entry.kind() == EntryKind.DATA) {
                 check(
                         entry.sequence() == before + 1,
-                        "%s commits %s, where %s is the session's last",
+                        "%s commits %s, but the session's last sequence number is %s",
                         member,
                         entry,
                         before);

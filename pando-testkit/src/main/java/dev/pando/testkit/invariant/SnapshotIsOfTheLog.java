@@ -12,7 +12,7 @@ import dev.pando.testkit.history.MemberHistory;
 import java.util.List;
 import java.util.TreeSet;
 
-/** What a snapshot stands for is what the committed log comes to at its index, and at no other (§5.1). */
+/** Checks that a snapshot's metadata matches the committed log at exactly the snapshot's index (§5.1). */
 final class SnapshotIsOfTheLog extends Invariant {
     private final ClusterHistory history;
 
@@ -24,11 +24,11 @@ final class SnapshotIsOfTheLog extends Invariant {
     public void installs(MemberHistory member, SnapshotPoint point) {
         check(
                 point.index() <= history.committedIndex(),
-                "%s goes on from %s, and nobody has committed that much",
+                "%s installs %s, which is beyond the commit index",
                 member,
                 point);
         SnapshotPoint right = at((int) point.index());
-        check(point.equals(right), "%s goes on from %s, and the log says %s", member, point, right);
+        check(point.equals(right), "%s installs %s, but the committed log gives %s", member, point, right);
     }
 
     private SnapshotPoint at(int index) {

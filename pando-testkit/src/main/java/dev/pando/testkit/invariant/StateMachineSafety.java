@@ -7,8 +7,8 @@ import dev.pando.testkit.history.MemberHistory;
 import java.util.List;
 
 /**
- * No two members take different entries at one index for committed (figure 3.2; §3.6.3): the longest prefix ever
- * committed never changes.
+ * Checks that no two members commit different entries at the same index (figure 3.2; §3.6.3), so that the committed
+ * prefix never changes.
  */
 final class StateMachineSafety extends Invariant {
     private final ClusterHistory history;
@@ -23,7 +23,7 @@ final class StateMachineSafety extends Invariant {
         long known = Math.min(ready.commitIndex(), committed.size());
         check(
                 ready.commitIndex() <= member.log().size(),
-                "%s commits up to %s, its log ends at %s",
+                "%s commits up to %s, but its log ends at %s",
                 member,
                 ready.commitIndex(),
                 member.log().size());
@@ -33,7 +33,7 @@ final class StateMachineSafety extends Invariant {
         ready.committed()
                 .forEach(entry -> check(
                         entry.equals(member.log().get((int) entry.index() - 1)),
-                        "%s gives %s out as committed, its log has another",
+                        "%s delivers %s as committed, but its log has a different entry",
                         member,
                         entry));
     }
@@ -48,7 +48,7 @@ final class StateMachineSafety extends Invariant {
         entries.forEach(entry -> {
             check(
                     entry.index() <= history.committed().size(),
-                    "%s applies %s, which nobody has committed",
+                    "%s applies %s, which is not committed",
                     member,
                     entry);
             same(member, entry);
@@ -57,6 +57,6 @@ final class StateMachineSafety extends Invariant {
 
     private void same(MemberHistory member, LogEntry entry) {
         LogEntry committed = history.committed().get((int) entry.index() - 1);
-        check(committed.equals(entry), "%s takes %s for committed, others %s", member, entry, committed);
+        check(committed.equals(entry), "%s treats %s as committed, but others committed %s", member, entry, committed);
     }
 }

@@ -7,7 +7,10 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.testkit.history.MemberHistory;
 import java.util.List;
 
-/** On disk the term never falls, and a vote never changes within its term, over all restarts (figure 3.1; §3.8). */
+/**
+ * Checks that the stored term never decreases and that the vote never changes within a term, across restarts (figure
+ * 3.1; §3.8).
+ */
 final class TermAndVoteNeverGoBack extends Invariant {
     @Override
     public void begins(MemberHistory member, HardState found, List<LogEntry> entries) {

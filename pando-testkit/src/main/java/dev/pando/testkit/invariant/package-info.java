@@ -1,4 +1,4 @@
-/** What must hold at every step, a class each (dissertation, figure 3.2, and more). */
+/** The invariants checked at every step, one per class: those of figure 3.2 of the Raft dissertation, and more. */
 @NullMarked
 package dev.pando.testkit.invariant;
 

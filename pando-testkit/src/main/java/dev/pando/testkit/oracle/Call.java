@@ -4,27 +4,27 @@ import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of one client, and what came of it.
+ * One operation invoked by one client, and its outcome.
  *
- * @param id numbers the calls of a history from 0, in the order of their invocations
- * @param client who asked; see {@link History} for what a client is
- * @param atNanos when it was invoked
- * @param order of the invocation among all that the history was told: it alone says what came before what, since several
- *     things may happen at the same nanosecond
+ * @param id the zero-based number of the call in its history, in invocation order
+ * @param client the client that invoked it; {@link History} defines what a client is
+ * @param atNanos the time of the invocation
+ * @param order the position of the invocation among all recorded events. Only this value orders events, because several
+ *     can happen in the same nanosecond
  */
 public record Call(long id, int client, Operation operation, long atNanos, int order, Outcome outcome) {
 
-    /** Whether this one was answered before the other was invoked. */
+    /** Returns whether this call completed before {@code other} was invoked. */
     public boolean endsBefore(Call other) {
         return outcome instanceof Outcome.Completed completed && completed.order() < other.order;
     }
 
-    /** Whether it has left everything as it was: its operation always does, or it was not done. */
+    /** Returns whether the call left the state unchanged: it is a read, or a compare-and-set that did not match. */
     public boolean isReadOnly() {
         return operation.isReadOnly() || result() instanceof Result.Found;
     }
 
-    /** What the client was answered, null if it was not. */
+    /** Returns the result that the client received, or null if it received none. */
     public @Nullable Result result() {
         return outcome instanceof Outcome.Completed completed ? completed.result() : null;
     }
@@ -33,7 +33,7 @@ public record Call(long id, int client, Operation operation, long atNanos, int o
         return new Call(id, client, operation, atNanos, order, ended);
     }
 
-    /** For a person, to stand within a sentence. */
+    /** Returns a description that can be embedded in a sentence. */
     @Override
     public String toString() {
         return "client " + client + "'s " + operation + " (" + ending() + ")";

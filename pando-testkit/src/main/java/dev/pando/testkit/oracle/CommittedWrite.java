@@ -1,6 +1,6 @@
 package dev.pando.testkit.oracle;
 
-/** One DATA entry of the final committed log. */
+/** A DATA entry of the committed log. */
 public record CommittedWrite(long index, long term, long value) {
     @Override
     public String toString() {

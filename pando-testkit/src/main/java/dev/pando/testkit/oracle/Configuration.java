@@ -4,14 +4,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a search has come: which windows it has placed, in whatever order, and the state after them. What can follow
- * depends on nothing else, so that it is searched once.
+ * A search state: the set of windows linearized so far, in any order, and the model state after them. The rest of the
+ * search depends on nothing else, so each configuration is explored only once.
  */
 final class Configuration<S> {
-    /** All windows of the words before this one are placed. */
+    /** The number of leading bit-set words in which every window is placed. */
     private final int fullWords;
 
-    /** None of the windows after these is placed. */
+    /** The words that follow the full ones. No later window is placed. */
     private final long[] words;
 
     private final S state;

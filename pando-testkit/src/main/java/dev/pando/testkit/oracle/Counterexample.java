@@ -3,14 +3,16 @@ package dev.pando.testkit.oracle;
 import java.util.List;
 
 /**
- * Why no order explains what clients saw of a key. The history of this key up to just before the answer of {@code stuck}
- * can be explained; with that answer it can't. (If a search is given up at its limit on the way, only the latter is sure.)
+ * Explains why the calls on a key are not linearizable. The key's history is linearizable up to just before the
+ * response to {@code stuck}, but not including that response. (If an intermediate search reached its limit, only the
+ * second statement is certain.)
  *
- * @param prefix the calls in an order that explains all answers before that one
- * @param stuck the call that has no place in any such order; or, if it is in this one, a compare-and-set that others saw
- *     done before its client was answered that it was not
- * @param unplaced the calls that had begun by then without having a place in this order, {@code stuck} usually among them
- * @param sentence all of this, for a person
+ * @param prefix a valid order of calls that explains all earlier responses
+ * @param stuck the call that fits in no such order. If it is in {@code prefix}, it is a compare-and-set whose effect
+ *     other clients observed before its own client was told that it did not match
+ * @param unplaced the calls that had been invoked by then but are not in {@code prefix}, usually including
+ *     {@code stuck}
+ * @param sentence a human-readable summary
  */
 public record Counterexample(String key, List<Call> prefix, Call stuck, List<Call> unplaced, String sentence) {
     public Counterexample {

@@ -9,18 +9,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Finds out why the calls on one key are not linearizable: up to which answer they are. A history that can be explained
- * can be explained up to any earlier moment, so that the first answer with which it can't is found by halving.
+ * Builds the counterexample for a key that is not linearizable. Every prefix of a linearizable history is linearizable,
+ * so binary search finds the first response that breaks linearizability.
  */
 final class Explanation<S> {
     private final Model<S> model;
     private final int limit;
     private final History history;
 
-    /** Of the key, in the order of their invocations. */
+    /** The calls on the key, in invocation order. */
     private final List<Call> calls;
 
-    /** Those of them that were answered, in the order of the answers. */
+    /** The completed calls, in response order. */
     private final List<Call> answered;
 
     Explanation(Model<S> model, int limit, History history, List<Call> calls) {
@@ -42,11 +42,11 @@ final class Explanation<S> {
         List<Call> told = toldBefore(answerOrder(stuck));
         Search<S> before = searchOf(without(stuck, told));
         if (before.run() != Answer.OK) {
-            // Others have seen what it did, and only its own answer says that it was not done.
+            // Other calls observed its effect; only its own response says that it did not take effect.
             before = searchOf(told);
             before.run();
         }
-        // As they were in the end, not as they were at that moment.
+        // Report the calls with their final outcomes, not those known at that moment.
         List<Call> prefix =
                 before.order().stream().map(call -> history.call(call.id())).toList();
         Set<Long> placed = prefix.stream().map(Call::id).collect(Collectors.toSet());
@@ -74,7 +74,7 @@ final class Explanation<S> {
         return answered.get(tooMany);
     }
 
-    /** What had been told before {@code order}. */
+    /** Returns the history as it was recorded before {@code order}. */
     private List<Call> toldBefore(int order) {
         List<Call> told = new ArrayList<>();
         for (Call call : calls) {
@@ -96,13 +96,13 @@ final class Explanation<S> {
 
     private String sentence(List<Call> prefix, Call stuck, S state) {
         String placed = prefix.isEmpty()
-                ? "at first"
-                : prefix.size() + " of them can be put in order, the last being " + prefix.get(prefix.size() - 1)
+                ? "initially"
+                : prefix.size() + " of them can be ordered, the last being " + prefix.get(prefix.size() - 1)
                         + "; after that";
         String remark = model.remark(stuck, history);
-        return "no order of the calls on key " + stuck.operation().key() + " gives what clients saw: " + placed
+        return "no order of the calls on key " + stuck.operation().key() + " explains the results: " + placed
                 + " the key holds " + model.describe(state) + ", and " + stuck
-                + (prefix.contains(stuck) ? " is one of them: it was done" : " fits nowhere")
+                + (prefix.contains(stuck) ? " is one of them, so it took effect" : " cannot be linearized")
                 + (remark.isEmpty() ? "" : "; " + remark);
     }
 }

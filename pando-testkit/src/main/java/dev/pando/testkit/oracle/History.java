@@ -8,34 +8,34 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients asked for and what they were answered, in the order in which it happened. It judges nothing: that is for
- * {@link Linearizability} and {@link LogOrder}. For one thread.
+ * Records the invocations and responses of client operations in the order in which they happen. {@link Linearizability}
+ * and {@link LogOrder} check the recorded history. Not thread-safe.
  *
- * <p>It has to be told things as they happen; time never goes backwards. What is told first came first, also within one
- * nanosecond.
+ * <p>Record events as they happen; time must never go backwards. Events in the same nanosecond are ordered as they were
+ * recorded.
  *
- * <p>A client is whatever promises an order to its own payloads: one session. It may have several calls open at a time.
- * Who opens another session is another client.
+ * <p>A client is one session: the unit that guarantees the order of its own writes. It may have several calls pending
+ * at once. A new session counts as a new client.
  */
 public final class History {
-    /** By id. */
+    /** Indexed by call id. */
     private final List<Call> calls = new ArrayList<>();
 
-    /** The id of the call that writes a value, or sets a key to it. */
+    /** Maps each value to the id of the write or compare-and-set that stores it. */
     private final Map<Long, Long> writes = new HashMap<>();
 
     private long nowNanos = Long.MIN_VALUE;
 
-    /** The order of what is told next. Only grows. */
+    /** The order number of the next event. Only increases. */
     private int order;
 
     private int completed;
     private int failed;
 
-    /** Nothing has happened yet. */
+    /** Creates an empty history. */
     public History() {}
 
-    /** A client begins something. Until its outcome is told it is unknown. Returns the id of the call. */
+    /** Records an invocation and returns the call's id. The outcome is unknown until one is recorded. */
     public long invoke(int client, Operation operation, long atNanos) {
         long id = calls.size();
         if (!operation.isReadOnly()) {
@@ -48,20 +48,24 @@ public final class History {
 
     private void register(long value, long id) {
         if (value == Operation.ABSENT) {
-            throw new IllegalArgumentException("The value " + Operation.ABSENT + " says that a key holds nothing.");
+            throw new IllegalArgumentException("The value " + Operation.ABSENT
+                    + " is reserved for an absent key and cannot be written.");
         }
         Long earlier = writes.putIfAbsent(value, id);
         if (earlier != null) {
             throw new IllegalArgumentException(
-                    "Values must be unique, but " + value + " is also that of " + call(earlier) + ".");
+                    "Values must be unique, but " + value + " is already used by " + call(earlier) + ".");
         }
     }
 
-    /** It was carried out, and the client was answered. May also be told after {@link #unknown}, if the answer comes late. */
+    /**
+     * Records that the call took effect and that the client received a result. May follow {@link #unknown} if the
+     * response arrives late.
+     */
     public void completed(long id, long atNanos, Result result) {
         Call call = open(id);
         if (!call.operation().accepts(result)) {
-            throw new IllegalArgumentException(call + " can't end with \"" + result + "\".");
+            throw new IllegalArgumentException(call + " cannot have the result \"" + result + "\".");
         }
         advance(atNanos);
         calls.set((int) id, call.with(new Outcome.Completed(result, atNanos, order++)));
@@ -69,15 +73,15 @@ public final class History {
     }
 
     /**
-     * It did not take effect, and certainly never will. So it is, too, with a compare-and-set that was not done where
-     * nobody can say what the key held.
+     * Records that the call did not take effect and never will. Also use this for a compare-and-set that did not match
+     * when the key's actual value is unknown.
      */
     public void failed(long id) {
         calls.set((int) id, open(id).with(Outcome.FAILED));
         failed++;
     }
 
-    /** The client has given up: it may take effect at any time from its invocation on, or never. */
+    /** Records that the client gave up. The call may take effect at any time after its invocation, or never. */
     public void unknown(long id) {
         open(id);
     }
@@ -85,7 +89,7 @@ public final class History {
     private Call open(long id) {
         Call call = call(id);
         if (!(call.outcome() instanceof Outcome.Unknown)) {
-            throw new IllegalStateException("The outcome of " + call + " has been told already.");
+            throw new IllegalStateException("The outcome of " + call + " has already been recorded.");
         }
         return call;
     }
@@ -97,33 +101,33 @@ public final class History {
         nowNanos = atNanos;
     }
 
-    /** All of them, in the order of their invocations. A view. */
+    /** Returns a view of all calls, in invocation order. */
     public List<Call> calls() {
         return Collections.unmodifiableList(calls);
     }
 
-    /** Throws {@link IndexOutOfBoundsException} if there is none. */
+    /** Returns the call with this id. Throws {@link IndexOutOfBoundsException} if there is none. */
     public Call call(long id) {
         return calls.get(Math.toIntExact(id));
     }
 
-    /** The call that writes this value, or sets a key to it; null if nobody asked for that. */
+    /** Returns the write or compare-and-set that stores this value, or null if there is none. */
     public @Nullable Call writeOf(long value) {
         Long id = writes.get(value);
         return id == null ? null : call(id);
     }
 
-    /** How many calls were answered. */
+    /** Returns the number of calls that received a result. */
     public int completedCalls() {
         return completed;
     }
 
-    /** How many calls have certainly not taken effect. */
+    /** Returns the number of calls that definitely did not take effect. */
     public int failedCalls() {
         return failed;
     }
 
-    /** How many calls have an outcome that nobody knows. */
+    /** Returns the number of calls whose outcome is unknown. */
     public int unknownCalls() {
         return calls.size() - completed - failed;
     }

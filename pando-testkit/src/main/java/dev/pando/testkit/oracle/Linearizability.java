@@ -7,26 +7,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether each operation of a history can have taken effect at one moment between its invocation and its answer, so that
- * all results are those of a single copy (Herlihy and Wing, 1990). A history is linearizable if it is so for each key, so
- * that each key is searched by itself.
+ * Checks whether a history is linearizable: whether each operation can have taken effect at a single instant between
+ * its invocation and its response, with the results that a single copy would give (Herlihy and Wing, 1990). A history
+ * is linearizable if it is linearizable for each key, so keys are checked separately.
  *
- * <p>What is not known is given its due: a call with an unknown outcome may take effect at any time after its invocation,
- * or never. Failed calls, and reads without an answer, say nothing and are left out.
+ * <p>A call with an unknown outcome may take effect at any time after its invocation, or never. Failed calls and reads
+ * without a response carry no information and are ignored.
  *
- * <p>Its bound: for most models the search is exponential in the number of calls that are open at a time (the problem is
- * NP-complete), so that it is given up for a key once it has been to more than a limit of configurations. The answer is
- * then {@link Answer#UNDECIDED}, and the key is named. At the default limit it takes some hundred MB and a few seconds to
- * get there. For a {@link Register}, whose values are unique, there is always an answer, after one visit for each write, and
- * hardly more for each compare-and-set.
+ * <p>The problem is NP-complete, and for most models the search is exponential in the number of concurrent calls. The
+ * search for a key is therefore abandoned once it exceeds a limit on visited configurations. The answer is then
+ * {@link Answer#UNDECIDED}, and the verdict names the key. Reaching the default limit takes a few hundred MB and a few
+ * seconds. A {@link Register} has unique values and is always decided, with one visit per write and only slightly more
+ * per compare-and-set.
  *
- * <p>The algorithm is that of Wing and Gong (1993) with the improvements of Lowe, "Testing for linearizability" (2017).
+ * <p>The algorithm is that of Wing and Gong (1993), with the improvements of Lowe, "Testing for linearizability"
+ * (2017).
  */
 public final class Linearizability {
-    /** The name of the check, in a {@link dev.pando.testkit.Violation}. */
+    /** The name of this check in a {@link dev.pando.testkit.Violation}. */
     public static final String NAME = "linearizability";
 
-    /** How many configurations are visited for one key before it is given up. */
+    /** The default number of configurations to visit for one key before abandoning its search. */
     public static final int DEFAULT_LIMIT = 1_000_000;
 
     private Linearizability() {}
@@ -37,9 +38,9 @@ public final class Linearizability {
     }
 
     /**
-     * Checks a history against a model of one's own.
+     * Checks a history against a custom model.
      *
-     * @param limit how many configurations are visited for one key before it is given up
+     * @param limit the number of configurations to visit for one key before abandoning its search
      */
     public static <S> Verdict check(History history, Model<S> model, int limit) {
         Map<String, List<Call>> byKey = byKey(history);
@@ -68,7 +69,7 @@ public final class Linearizability {
         return new Verdict(answer, keys, calls, visited, undecided, null);
     }
 
-    /** The keys in the order in which they first occur. */
+    /** Groups the calls by key, with keys in order of first occurrence. */
     private static Map<String, List<Call>> byKey(History history) {
         Map<String, List<Call>> calls = new LinkedHashMap<>();
         for (Call call : history.calls()) {

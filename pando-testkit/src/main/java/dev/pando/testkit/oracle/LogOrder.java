@@ -13,28 +13,32 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the final committed log is one that the history allows. Each check gives a violation that names the calls, null
- * if all is well; they are in the order in which they are worth reading. It looks at the log as a whole: what clients
- * read is for {@link Linearizability}.
+ * Checks that the committed log is consistent with a client history. Each check returns a violation that names the
+ * calls involved, or null if it passes. The checks are declared with the most informative first. Read results are not
+ * checked here; use {@link Linearizability} for them.
  *
- * <p>Compare-and-sets stand in the log as writes do. One that was not done may stand there or not; if it does, then once and
- * in order. Which of them could be done is for {@link Linearizability}.
+ * <p>Compare-and-sets appear in the log like writes. One that did not match may be absent; if present, it must appear
+ * once and in order. {@link Linearizability} checks which of them could have matched.
  */
 public final class LogOrder {
     private final List<CommittedWrite> log;
     private final History history;
 
-    /** Where each value stands first. */
+    /** The first log entry that holds each value. */
     private final Map<Long, CommittedWrite> places = new HashMap<>();
 
-    /** @param log the committed DATA entries in order of the log; indexes of other kinds are left out */
+    /**
+     * Creates a checker for one log and history.
+     *
+     * @param log the committed DATA entries in log order, without entries of other kinds
+     */
     public LogOrder(List<CommittedWrite> log, History history) {
         this.log = List.copyOf(log);
         this.history = history;
         this.log.forEach(entry -> places.putIfAbsent(entry.value(), entry));
     }
 
-    /** All checks: the first violation, null if all is well. */
+    /** Runs all checks and returns the first violation, or null if all pass. */
     public static @Nullable Violation check(List<CommittedWrite> log, History history) {
         LogOrder order = new LogOrder(log, history);
         List<Supplier<@Nullable Violation>> checks = List.of(
@@ -53,7 +57,7 @@ public final class LogOrder {
         return null;
     }
 
-    /** Indexes rise, and terms never fall. */
+    /** Checks that indexes increase and terms never decrease. */
     public @Nullable Violation rising() {
         for (int i = 1; i < log.size(); i++) {
             CommittedWrite before = log.get(i - 1);
@@ -65,7 +69,7 @@ public final class LogOrder {
         return null;
     }
 
-    /** Each value in the log was written by some client. */
+    /** Checks that every value in the log was written by a client. */
     public @Nullable Violation nothingInvented() {
         for (CommittedWrite entry : log) {
             if (history.writeOf(entry.value()) == null) {
@@ -75,24 +79,24 @@ public final class LogOrder {
         return null;
     }
 
-    /** No value stands twice in the log; none whose write has failed stands there at all, compare-and-sets aside. */
+    /** Checks that no value appears twice, and that no failed write appears at all (except compare-and-sets). */
     public @Nullable Violation atMostOnce() {
         for (CommittedWrite entry : log) {
             Call write = history.writeOf(entry.value());
             CommittedWrite first = places.get(entry.value());
             if (write != null && !entry.equals(first)) {
-                return new Violation("exactly once", write + " stands in the log twice: " + first + ", and " + entry);
+                return new Violation("exactly once", write + " is in the log twice: " + first + ", and " + entry);
             }
             if (write != null
                     && write.outcome() instanceof Outcome.Failed
                     && !(write.operation() instanceof CompareAndSet)) {
-                return new Violation("exactly once", write + " stands in the log: " + entry);
+                return new Violation("exactly once", write + " is in the log: " + entry);
             }
         }
         return null;
     }
 
-    /** Each acknowledged write stands at the index and in the term that its client was told. */
+    /** Checks that each acknowledged write has the index and term that were returned to its client. */
     public @Nullable Violation acknowledgedInPlace() {
         for (Call call : history.calls()) {
             if (call.result() instanceof Written written) {
@@ -101,14 +105,15 @@ public final class LogOrder {
                     return new Violation("acknowledged writes", call + " is missing from the log");
                 }
                 if (place.index() != written.index() || place.term() != written.term()) {
-                    return new Violation("acknowledged writes", call + " stands elsewhere in the log: " + place);
+                    return new Violation("acknowledged writes", call + " is at a different position in the log: "
+                            + place);
                 }
             }
         }
         return null;
     }
 
-    /** What one client has written stands in the order in which it asked for it. */
+    /** Checks that each client's writes appear in the order in which the client invoked them. */
     public @Nullable Violation clientsInOrder() {
         Map<Integer, Placement> last = new HashMap<>();
         for (Placement placement : placements()) {
@@ -116,14 +121,14 @@ public final class LogOrder {
             if (before != null && before.index() >= placement.index()) {
                 return new Violation(
                         "order of a client",
-                        placement.call + " was asked for after " + before.call + ", but " + placement.place
-                                + " stands before " + before.place);
+                        placement.call + " was invoked after " + before.call + ", but " + placement.place
+                                + " precedes " + before.place);
             }
         }
         return null;
     }
 
-    /** What was acknowledged before another was asked for stands before it. */
+    /** Checks that a write acknowledged before another was invoked precedes it in the log. */
     public @Nullable Violation realTimeOrder() {
         List<Placement> placements = placements();
         List<Placement> answered = new ArrayList<>(placements);
@@ -139,8 +144,8 @@ public final class LogOrder {
             if (last != null && last.index() >= placement.index()) {
                 return new Violation(
                         "real-time order",
-                        placement.call + " was asked for after " + last.call + " had been acknowledged, but "
-                                + placement.place + " stands before " + last.place);
+                        placement.call + " was invoked after " + last.call + " had been acknowledged, but "
+                                + placement.place + " precedes " + last.place);
             }
         }
         return null;
@@ -156,7 +161,7 @@ public final class LogOrder {
         }
     }
 
-    /** The writes that stand in the log, in the order in which they were asked for. */
+    /** Returns the writes that are in the log, in invocation order. */
     private List<Placement> placements() {
         List<Placement> placements = new ArrayList<>();
         for (Call call : history.calls()) {

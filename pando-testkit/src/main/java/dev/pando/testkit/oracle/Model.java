@@ -4,45 +4,43 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one key does when operations take effect one after the other. The {@link Linearizability} search asks it; it keeps
- * nothing itself.
+ * The sequential specification of one key, used by the {@link Linearizability} search. A model is stateless.
  *
- * @param <S> what a key holds: immutable, with {@code equals} and {@code hashCode}
+ * @param <S> the state of a key: immutable, with {@code equals} and {@code hashCode}
  */
 public interface Model<S> {
-    /** Before anything has taken effect. */
+    /** Returns the state before any operation. */
     S initial();
 
     /**
-     * What the key holds once the operation has taken effect, null if it can't take effect now with this result. For a
-     * call that is {@link Call#isReadOnly read-only}, the state is given back as it was.
+     * Returns the state after the operation, or null if the operation cannot produce this result in this state. For a
+     * {@link Call#isReadOnly read-only} call, the state is returned unchanged.
      *
-     * @param result what the client was answered, null if it was not: then any result is as good
+     * @param result the result that the client received, or null if it received none, in which case any result is valid
      */
     @Nullable S step(S state, Operation operation, @Nullable Result result);
 
     /**
-     * Makes the search smaller, if it can: leaves out windows of calls that are not {@link Window#isCertain certain},
-     * closes windows earlier, or says how many {@link Window#followers} a call has. Whatever it does must not change
-     * whether there is an order that explains all; the default does nothing.
+     * Optionally reduces the search space. An implementation may omit the windows of calls that are not
+     * {@link Window#isCertain certain}, close windows earlier, or set the number of {@link Window#followers} of a call.
+     * It must not change whether a valid order exists. The default returns the windows unchanged.
      *
-     * <p>If it knows the followers of all calls that are not read-only, it says by that that no other call's result depends
-     * on any of them, and that each compare-and-set follows one of them, or the initial state. Then there is nothing to
-     * search: whatever fits first, with all that follows it, is right.
+     * <p>By setting the followers of every call that is not read-only, the model asserts that no other call's result
+     * depends on those calls, and that each compare-and-set follows one of them or the initial state. The search then
+     * needs no backtracking: it takes the first call that fits together with its followers.
      *
-     * @param windows of one key, in the order of their invocations; failed calls are not among them, nor are reads
-     *     without an answer
+     * @param windows the windows of one key in invocation order, excluding failed calls and reads without a response
      */
     default List<Window> narrow(List<Window> windows) {
         return windows;
     }
 
-    /** The state, to stand in a sentence after "the key holds". */
+    /** Describes the state, as the words that follow "the key holds" in a counterexample. */
     default String describe(S state) {
         return state.toString();
     }
 
-    /** A clause that helps to see why a call fits nowhere; empty if there is nothing to say. */
+    /** Returns a clause that helps explain why a call cannot be linearized, or an empty string. */
     default String remark(Call stuck, History history) {
         return "";
     }

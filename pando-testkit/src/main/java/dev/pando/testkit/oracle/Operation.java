@@ -1,29 +1,29 @@
 package dev.pando.testkit.oracle;
 
 /**
- * What a client asks for. Each concerns one key, so that keys are checked one by one. A further command is a further
- * record here, a further {@link Result} where it needs one, and a rule in a {@link Model}.
+ * An operation that a client invokes. Each operation affects one key, so keys can be checked separately. A new
+ * operation needs a record here, a rule in a {@link Model}, and possibly a new {@link Result}.
  */
 public sealed interface Operation {
-    /** The value of a key that nobody has written. Nothing that is not read-only may have it. */
+    /** The value of a key that has never been written. Operations must not write this value. */
     long ABSENT = 0;
 
-    /** What it concerns. */
+    /** Returns the key that the operation reads or writes. */
     String key();
 
-    /** What the key holds once it was done; {@link #ABSENT} for one that is read-only. */
+    /** Returns the value that the operation writes, or {@link #ABSENT} if it is read-only. */
     long value();
 
-    /** Whether it never changes anything, whatever its outcome. Of one call, see {@link Call#isReadOnly}. */
+    /** Returns whether the operation never changes state, whatever its outcome. See also {@link Call#isReadOnly}. */
     boolean isReadOnly();
 
-    /** Whether a call of it can end so. */
+    /** Returns whether this operation can have the given result. */
     boolean accepts(Result result);
 
     /**
      * Appends {@code key=value} to the log.
      *
-     * @param value that no other write or compare-and-set of the history has, of whatever key; not {@link #ABSENT}
+     * @param value unique among all writes and compare-and-sets of the history, across keys; not {@link #ABSENT}
      */
     record Write(String key, long value) implements Operation {
         @Override
@@ -43,12 +43,12 @@ public sealed interface Operation {
     }
 
     /**
-     * Sets the key to {@code value} if it holds {@code expected}. It ends with {@link Result.Written} if it was done, and
-     * with {@link Result.Found} if not: the key held that instead, which can't be {@code expected}. Where it was not done
-     * and nobody can say what the key held, the history is told that it has failed.
+     * Sets the key to {@code value} if it holds {@code expected}. The result is {@link Result.Written} if it matched.
+     * Otherwise it is {@link Result.Found} with the actual value, which cannot be {@code expected}. If it did not match
+     * and the actual value is unknown, record the call as failed.
      *
-     * @param expected {@link #ABSENT} for nothing
-     * @param value that no other write or compare-and-set of the history has, of whatever key; not {@link #ABSENT}
+     * @param expected the expected value, or {@link #ABSENT} to expect no value
+     * @param value unique among all writes and compare-and-sets of the history, across keys; not {@link #ABSENT}
      */
     record CompareAndSet(String key, long expected, long value) implements Operation {
         @Override
@@ -67,7 +67,7 @@ public sealed interface Operation {
         }
     }
 
-    /** Reads what the key holds. */
+    /** Reads the key's value. */
     record Read(String key) implements Operation {
         @Override
         public long value() {

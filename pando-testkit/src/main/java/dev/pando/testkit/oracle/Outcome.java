@@ -1,24 +1,24 @@
 package dev.pando.testkit.oracle;
 
-/** How a call has ended, as far as its client knows. */
+/** The outcome of a call, as known to its client. */
 public sealed interface Outcome {
-    /** It has not taken effect, and won't. */
+    /** The call has not taken effect and never will. */
     Outcome FAILED = new Failed();
 
-    /** It may have taken effect, may still do so at any time, or never. */
+    /** The call may have taken effect, may take effect at any later time, or may never take effect. */
     Outcome UNKNOWN = new Unknown();
 
     /**
-     * It was carried out, between its invocation and now.
+     * The call took effect between its invocation and its response.
      *
-     * @param atNanos when the client was answered
-     * @param order of that answer among all that the history was told ({@link Call#order})
+     * @param atNanos the time of the response
+     * @param order the position of the response among all recorded events (see {@link Call#order})
      */
     record Completed(Result result, long atNanos, int order) implements Outcome {}
 
-    /** {@link #FAILED}. */
+    /** The type of {@link #FAILED}. */
     record Failed() implements Outcome {}
 
-    /** {@link #UNKNOWN}. */
+    /** The type of {@link #UNKNOWN}. */
     record Unknown() implements Outcome {}
 }

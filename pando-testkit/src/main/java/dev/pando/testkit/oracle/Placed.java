@@ -1,10 +1,10 @@
 package dev.pando.testkit.oracle;
 
-/** Which windows have been placed: a set of bits. */
+/** A bit set of the windows that the search has placed. */
 final class Placed {
     private final long[] words;
 
-    /** No word after this one has ever had a bit. Only grows. */
+    /** The highest word that has ever had a bit set. Only increases. */
     private int highestWord;
 
     Placed(int windows) {
@@ -22,8 +22,8 @@ final class Placed {
     }
 
     /**
-     * The set and a state, to be remembered. Windows are placed more or less in order, so that only a few words are
-     * neither full nor empty: those alone are kept, from that of the first missing window to the last that has a bit.
+     * Returns this set and a state as a memoization key. Windows are placed roughly in order, so few words are neither
+     * full nor empty. Only those are copied: from the word of the first missing window to the last nonzero word.
      */
     <S> Configuration<S> with(S state, int firstMissing) {
         int from = firstMissing / Long.SIZE;

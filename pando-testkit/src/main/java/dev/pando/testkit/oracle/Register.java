@@ -11,11 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key holds what was last written to it, or what it was last set to. Relies on each value being written once, as
- * {@link History} has it.
+ * The model of a register: a key holds the value of its last write or successful compare-and-set. Relies on each value
+ * being written only once, which {@link History} enforces.
  */
 public final class Register implements Model<Long> {
-    /** It has nothing of its own: one serves for all keys. */
+    /** Creates the model. It is stateless, so one instance serves all keys. */
     public Register() {}
 
     @Override
@@ -24,8 +24,8 @@ public final class Register implements Model<Long> {
     }
 
     /**
-     * A compare-and-set without an answer takes effect only where it changes something. Anywhere else it does nothing,
-     * which it may do without a place in the order.
+     * A compare-and-set without a response is placed only where it matches. Elsewhere it has no effect, and so needs no
+     * position in the order.
      */
     @Override
     public @Nullable Long step(Long state, Operation operation, @Nullable Result result) {
@@ -39,23 +39,24 @@ public final class Register implements Model<Long> {
     }
 
     /**
-     * Leaves nothing open for ever, and nothing to search. A compare-and-set that was not done counts as a read here.
+     * Closes or omits every open-ended window and sets all followers, so that the search needs no backtracking. A
+     * compare-and-set that did not match counts as a read here.
      *
-     * <p>A write or a compare-and-set is needed if it was answered, if a read found its value, or if a compare-and-set that
-     * is needed expects its value. One that is not needed is left out. That is sound: take any order that explains all, and
-     * in it the last that is not needed. No read stands between it and the next change, since such a read would have found
-     * its value. Nor is that change a compare-and-set: it would expect this value and, being later, be needed, so that what
-     * comes before it would be needed too. It is a write, to which what the key held is all the same, or there is none. So
-     * without the one we took every call still has its result, and to have no effect is allowed to it. One after the other,
-     * all that are not needed can go. The other way around, an order without them is one of the orders that are searched
-     * for.
+     * <p>A write or compare-and-set is <em>needed</em> if it completed, if a read returned its value, or if a needed
+     * compare-and-set expects its value. The others are omitted. This is sound: take any valid order and its last
+     * unneeded call. No read lies between that call and the next change, because the read would have returned its
+     * value. The next change is not a compare-and-set: that would expect this value and, being later, be needed, which
+     * would make this call needed too. So the next change is a write, which ignores the previous value, or there is
+     * none. Removing the call therefore preserves every result, and the call is allowed to have no effect. Repeating
+     * this removes all unneeded calls. Conversely, an order without them is one of the orders being searched for.
      *
-     * <p>What is needed takes effect before the first answer that found its value, and before the compare-and-set that
-     * expects its value has to, since nothing else has this value. Its window closes there.
+     * <p>Values are unique, so a needed call takes effect before the first response that returned its value, and before
+     * the deadline of the compare-and-set that expects its value. Its window closes at that point.
      *
-     * <p>For the same reason all reads that found its value, and then the compare-and-set that expects it, come before any
-     * other change: those are its followers. If two expect it, there is no order, and they never fit. A write fits whatever
-     * the key holds; what depends on the initial state comes before all writes, since no value is that of nothing.
+     * <p>For the same reason, all reads that returned its value, and then the compare-and-set that expects it, precede
+     * any other change. These are its followers. If two compare-and-sets expect the value, no valid order exists and
+     * the followers never fit. A write fits in any state. Calls that depend on the initial state precede all writes,
+     * because no write stores the absent value.
      */
     @Override
     public List<Window> narrow(List<Window> windows) {
@@ -83,8 +84,9 @@ public final class Register implements Model<Long> {
     }
 
     /**
-     * The windows of all that is not read-only, by value. What is not needed stays open. If somebody found the value before
-     * it opens, it can't be placed: nothing explains what was found.
+     * Returns the windows of all modifying calls, by value. Windows of unneeded calls stay open. If a value was
+     * observed before its writer's window opens, that window cannot be placed, because nothing explains the
+     * observation.
      */
     private static Map<Long, Window> closed(List<Window> windows) {
         Map<Long, Window> writers = new HashMap<>();
@@ -95,7 +97,7 @@ public final class Register implements Model<Long> {
         }
         for (Window window : windows) {
             Window writer = writers.get(before(window.call()));
-            // Also what it has replaced, and so on; a circle of them ends where all close at the same time.
+            // Also close the writer that it replaced, transitively. A cycle ends once all close at the same time.
             while (writer != null && writer.closes() > window.closes()) {
                 writers.put(writer.call().operation().value(), writer.closingAt(window.closes()));
                 writer = writers.get(before(writer.call()));
@@ -104,7 +106,7 @@ public final class Register implements Model<Long> {
         return writers;
     }
 
-    /** What the key has to hold for it to take effect as it does, null if that is all the same. */
+    /** Returns the value that the key must hold for the call to have its outcome, or null if any value will do. */
     private static @Nullable Long before(Call call) {
         if (call.result() instanceof Found found) {
             return found.value();
@@ -124,6 +126,6 @@ public final class Register implements Model<Long> {
             return "";
         }
         Call write = history.writeOf(before);
-        return before + " comes from " + (write == null ? "nobody" : write.toString());
+        return before + " was written by " + (write == null ? "no client" : write.toString());
     }
 }

@@ -1,11 +1,8 @@
 package dev.pando.testkit.oracle;
 
-/** What a client was answered. */
+/** The result that a client received. */
 public sealed interface Result {
-    /**
-     * Of a write, or a compare-and-set that was done: it stands in the log at {@code index}, and the entry there has this
-     * {@code term}.
-     */
+    /** The result of a write or a successful compare-and-set: its log entry has this {@code index} and {@code term}. */
     record Written(long index, long term) implements Result {
         @Override
         public String toString() {
@@ -13,7 +10,10 @@ public sealed interface Result {
         }
     }
 
-    /** Of a read, or a compare-and-set that was not done: what the key held, {@link Operation#ABSENT} for nothing. */
+    /**
+     * The result of a read, or of a compare-and-set that did not match: the key's value, or {@link Operation#ABSENT} if
+     * it had none.
+     */
     record Found(long value) implements Result {
         @Override
         public String toString() {

@@ -9,11 +9,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for an order of the calls on one key that explains all of their results, and respects their windows: that of
- * Wing and Gong, depth first, with Lowe's memory of the configurations that it has been to. Runs once.
+ * Searches for an order of the calls on one key that explains all results and respects the calls' windows. This is Wing
+ * and Gong's depth-first search with Lowe's memoization of visited configurations. Single use.
  *
- * <p>A call may be placed next if no window that has not been placed closes before its own opens. So only the openings
- * before the first closing are tried, and a closing is a dead end: its call had to be placed earlier.
+ * <p>A call may be placed next if no unplaced window closes before its own opens. The search therefore tries only the
+ * openings before the first closing. Reaching a closing is a dead end, because that call had to be placed earlier.
  */
 final class Search<S> {
     private static final int NOTHING = -1;
@@ -24,33 +24,33 @@ final class Search<S> {
     private final Timeline timeline;
     private final Placed placed;
 
-    /** Where the search has been; stays empty if it never goes back. */
+    /** The visited configurations. Stays empty if the search is greedy. */
     private final Set<Configuration<S>> known = new HashSet<>();
 
     /**
-     * Whether no result depends on anything but the call that it follows, with which it is placed. Then to place a call
-     * with all that follows it as soon as they fit is never wrong: in any order that has them later, they stand next to
-     * one another as well, and may do so here. So the search never goes back beyond them.
+     * Whether each result depends only on the call that it follows and is placed with. If so, it is always safe to
+     * place a call and its followers as soon as they fit: they are also adjacent in any order that has them later, and
+     * can be moved here. The search then never backtracks past them.
      */
     private final boolean isGreedy;
 
-    /** The windows placed so far, in order, {@code depth} of them. */
+    /** The windows placed so far, in order. The first {@code depth} elements are valid. */
     private final int[] path;
 
     private int depth;
 
-    /** The states before each placed window that is not read-only. */
+    /** The state before each placed window that is not read-only. */
     private final List<S> earlier = new ArrayList<>();
 
     private S state;
 
-    /** How many windows still have to be placed; others may be. */
+    /** The number of windows that must still be placed. The other remaining windows are optional. */
     private int certain;
 
-    /** How many configurations the search has been to. Only grows. */
+    /** The number of configurations visited. Only increases. */
     private int visited;
 
-    /** @param windows in the order in which they open */
+    /** Creates a search over windows that are sorted by opening. */
     Search(Model<S> model, List<Window> windows, int limit) {
         this.model = model;
         this.windows = windows;
@@ -87,8 +87,8 @@ final class Search<S> {
     }
 
     /**
-     * Places all read-only calls that fit now. There is nothing else to try for them: they leave the state as it is, so
-     * that in any order that has one of them later it may stand here as well.
+     * Places all read-only calls that fit now. No alternative needs trying: they do not change the state, so any valid
+     * order that has one of them later stays valid with it here.
      */
     private void placeReads() {
         for (int event = timeline.first(); timeline.isOpening(event); event = timeline.after(event)) {
@@ -99,10 +99,7 @@ final class Search<S> {
         }
     }
 
-    /**
-     * Where the search never goes back, the followers of the initial state come before all else. If they don't fit now,
-     * they never will.
-     */
+    /** In a greedy search, places the followers of the initial state first. If they do not fit now, they never will. */
     private void placeFirst() {
         int follower = isGreedy ? follower() : NOTHING;
         if (follower != NOTHING) {
@@ -110,7 +107,7 @@ final class Search<S> {
         }
     }
 
-    /** Places what is not read-only, and all that follows it, if they fit and lead to where the search has not been. */
+    /** Places a modifying call and its followers, if they fit and lead to an unvisited configuration. */
     private boolean stepTo(int window) {
         int from = depth;
         int next = window;
@@ -122,7 +119,7 @@ final class Search<S> {
                 visited++;
                 return true;
             }
-            // No read fits any more: what is missing can only be a compare-and-set.
+            // No more reads fit, so the missing follower can only be a compare-and-set.
             next = missing == 1 ? follower() : NOTHING;
             visited += next == NOTHING ? 0 : 1;
         }
@@ -132,7 +129,7 @@ final class Search<S> {
         return false;
     }
 
-    /** A compare-and-set that fits now and changes the state; {@link #NOTHING} if there is none. */
+    /** Returns a compare-and-set that fits now and changes the state, or {@link #NOTHING}. */
     private int follower() {
         for (int event = timeline.first(); timeline.isOpening(event); event = timeline.after(event)) {
             int window = timeline.windowOf(event);
@@ -144,7 +141,7 @@ final class Search<S> {
         return NOTHING;
     }
 
-    /** Places it, if it is not read-only, fits, and leads to where the search has not been. */
+    /** Places the window if it is not read-only, fits, and leads to an unvisited configuration. */
     private boolean change(int window) {
         S after = isReadOnly(windows.get(window)) ? null : stateAfter(window);
         if (after == null) {
@@ -164,7 +161,7 @@ final class Search<S> {
         return timeline.isEmpty() ? windows.size() : timeline.windowOf(timeline.first());
     }
 
-    /** Takes back the last that is not read-only, and the reads after it; {@link #NOTHING} if there is none. */
+    /** Undoes the last modifying call and the reads after it. Returns its window, or {@link #NOTHING}. */
     private int stepBack() {
         while (depth > 0) {
             int window = takeBack();
@@ -204,7 +201,7 @@ final class Search<S> {
         return visited;
     }
 
-    /** After {@link Answer#OK}: the calls in an order that explains them. */
+    /** After {@link Answer#OK}, returns the calls in a valid order. */
     List<Call> order() {
         List<Call> order = new ArrayList<>(depth);
         for (int i = 0; i < depth; i++) {
@@ -213,7 +210,7 @@ final class Search<S> {
         return order;
     }
 
-    /** After {@link Answer#OK}: what the key holds in the end. */
+    /** After {@link Answer#OK}, returns the final state. */
     S state() {
         return state;
     }

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The openings and closings of the windows that have not been placed yet, in order: a ring of numbered events, linked
- * both ways, out of which a window is lifted and put back in constant time. Events that are put back must be those
- * lifted last. Event 0 is where the ring begins and ends; it counts as a closing.
+ * The opening and closing events of the unplaced windows, in order, as a circular doubly linked list. A window is
+ * removed and restored in constant time; windows must be restored in reverse order of removal. Event 0 is the sentinel
+ * and counts as a closing.
  */
 final class Timeline {
     private static final int RING = 0;
@@ -14,16 +14,16 @@ final class Timeline {
     private final int[] next;
     private final int[] previous;
 
-    /** The window of an event. */
+    /** The window of each event. */
     private final int[] windowOf;
 
-    /** By window. */
+    /** The opening event of each window. */
     private final int[] opening;
 
-    /** By window; 0 where it never closes. */
+    /** The closing event of each window, or 0 if it never closes. */
     private final int[] closing;
 
-    /** @param windows in the order in which they open */
+    /** Creates the timeline of windows that are sorted by opening. */
     Timeline(List<Window> windows) {
         int[] closed = byClosing(windows);
         int events = windows.size() + closed.length;
@@ -57,7 +57,7 @@ final class Timeline {
         }
     }
 
-    /** The windows that close, in the order in which they do. */
+    /** Returns the windows that close, sorted by closing. */
     private static int[] byClosing(List<Window> windows) {
         long[] ranks = new long[windows.size()];
         int count = 0;
@@ -98,7 +98,7 @@ final class Timeline {
         return next[RING] == RING;
     }
 
-    /** The event after the opening stays what it is in the ring: a walk along the ring goes on from it. */
+    /** Removes a window. Its opening keeps a valid next link, so an iteration can continue from it. */
     void lift(int window) {
         if (closing[window] != RING) {
             unlink(closing[window]);

@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a history is linearizable.
+ * The result of a linearizability check.
  *
- * @param keys how many keys were looked at: all of them, or up to the first that is not linearizable
- * @param calls how many calls there are on these keys, of whatever outcome
- * @param visited how many configurations the searches have been to, all together
- * @param undecided the keys whose search was given up at its limit: nothing is known of them
- * @param counterexample why not, null unless the answer is {@link Answer#VIOLATION}
+ * @param keys the number of keys checked: all of them, or up to the first that is not linearizable
+ * @param calls the number of calls on those keys, whatever their outcome
+ * @param visited the total number of configurations visited
+ * @param undecided the keys whose search reached its limit, about which nothing is known
+ * @param counterexample the counterexample, or null unless the answer is {@link Answer#VIOLATION}
  */
 public record Verdict(
         Answer answer,
@@ -21,13 +21,13 @@ public record Verdict(
         List<String> undecided,
         @Nullable Counterexample counterexample) {
 
-    /** What the search has found. */
+    /** The conclusion of the search. */
     public enum Answer {
-        /** For each key there is an order that explains all that clients saw. */
+        /** Every key has an order of calls that explains all results. */
         OK,
-        /** For one key there is none. */
+        /** At least one key has no such order. */
         VIOLATION,
-        /** No key was found to have none, but for some the search was given up. This is not {@link #OK}. */
+        /** No violation was found, but the search reached its limit for some keys. Do not treat this as {@link #OK}. */
         UNDECIDED
     }
 
@@ -35,7 +35,7 @@ public record Verdict(
         undecided = List.copyOf(undecided);
     }
 
-    /** The counterexample as a violation, null if there is none. */
+    /** Returns the counterexample as a violation, or null if there is none. */
     public @Nullable Violation violation() {
         return counterexample == null ? null : new Violation(Linearizability.NAME, counterexample.sentence());
     }

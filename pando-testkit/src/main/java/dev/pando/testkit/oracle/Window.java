@@ -1,18 +1,19 @@
 package dev.pando.testkit.oracle;
 
 /**
- * Between what and what a call takes effect, in the orders of the history ({@link Call#order}).
+ * The interval in which a call takes effect, in the event order of the history ({@link Call#order}).
  *
- * @param opens it takes effect after this
- * @param closes and before this; {@link #NEVER} if at any time or not at all. What closes before it opens has no place
- * @param followers how many calls have to take effect directly after it: read-only ones, and then perhaps one
- *     compare-and-set, with its own followers. {@link #ANY} if that is not known
+ * @param opens the call takes effect after this event
+ * @param closes the call takes effect before this event; {@link #NEVER} if it may take effect at any time or not at
+ *     all. A window that closes before it opens cannot be placed
+ * @param followers the number of calls that must take effect directly after this one: read-only calls, then at most one
+ *     compare-and-set, which has its own followers. {@link #ANY} if unknown
  */
 public record Window(Call call, int opens, int closes, int followers) {
-    /** Past the end of every history. */
+    /** A position after the end of every history. */
     public static final int NEVER = Integer.MAX_VALUE;
 
-    /** As many as fit, perhaps none. */
+    /** Any number of followers, including none. */
     public static final int ANY = -1;
 
     static Window of(Call call) {
@@ -28,7 +29,7 @@ public record Window(Call call, int opens, int closes, int followers) {
         return new Window(call, opens, closes, calls);
     }
 
-    /** Whether it takes effect for certain. */
+    /** Returns whether the call definitely takes effect. */
     public boolean isCertain() {
         return closes != NEVER;
     }

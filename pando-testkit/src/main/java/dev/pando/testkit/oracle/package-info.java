@@ -1,8 +1,8 @@
 /**
- * What clients saw, and whether a correct cluster could have shown them that.
+ * Records what clients observed and checks whether a correct cluster could have produced it.
  *
- * <p>Clients write {@code key=value} into a replicated log, or set a key only if it holds what they expect, and read keys
- * from a map that is built from it. Each tells a {@link History} what it asks for and what it is answered, as it happens:
+ * <p>Clients write {@code key=value} to a replicated log, compare-and-set keys, and read keys from a map built from the
+ * log. Each client records its invocations and responses in a {@link History} as they happen:
  *
  * <pre>{@code
  * History history = new History();
@@ -12,8 +12,8 @@
  * history.unknown(write); // timed out: it may take effect at any time, or never
  * }</pre>
  *
- * <p>At the end two judges look at it. {@link Linearizability} takes the results alone, and looks for an order of the
- * operations that explains them:
+ * <p>Two checkers examine the finished history. {@link Linearizability} uses only the results, and searches for an
+ * order of the operations that explains them:
  *
  * <pre>{@code
  * Verdict verdict = Linearizability.check(history);
@@ -24,13 +24,13 @@
  * }
  * }</pre>
  *
- * <p>{@link LogOrder} compares the history with the log that was committed in the end: what was acknowledged stands where
- * it was said to stand, once, in each client's order and in that of real time.
+ * <p>{@link LogOrder} compares the history with the final committed log. Each acknowledged write must appear exactly
+ * once, at the acknowledged position, in its client's order and in real-time order.
  *
- * <p>Both are for one thread, and say the same of the same history on every machine. A history of 1,500 operations is
- * judged by both within some milliseconds.
+ * <p>Both checkers are single-threaded and deterministic. Together they check a history of 1,500 operations in a few
+ * milliseconds.
  *
- * <p>For other rules than those of a {@link Register}, write a {@link Model}.
+ * <p>To check semantics other than those of a {@link Register}, implement a {@link Model}.
  */
 @NullMarked
 package dev.pando.testkit.oracle;

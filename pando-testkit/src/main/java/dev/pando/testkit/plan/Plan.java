@@ -4,19 +4,20 @@ import dev.pando.core.CoreOptions;
 import java.util.List;
 
 /**
- * What a seed decides before anything happens. What is left out of it by a limit changes nothing of the rest.
+ * Everything that a seed decides before the run starts. Omitting part of the plan through a limit does not change the
+ * rest.
  *
- * @param members that the cluster is grown to before faults begin
- * @param electionTimeoutMs of every member
- * @param bounds that the rules go by; those of time count for nothing
- * @param minDelayNanos the shortest that a packet takes
- * @param maxDelayNanos the longest, where nothing is wrong
- * @param faults in order of time
- * @param faultNanos how long faults go on
- * @param leavesMinorityDead whether some that are down when all is healed stay down
- * @param workload what clients do
- * @param olderPerMille how many of 1,000 starts are of a version that does not know the latest protocol level; 0 if there is one version
- *     alone
+ * @param members the cluster size before faults begin
+ * @param electionTimeoutMs the election timeout of every member
+ * @param bounds the Raft core's limits; its timing settings are ignored
+ * @param minDelayNanos the minimum packet latency
+ * @param maxDelayNanos the maximum packet latency without faults
+ * @param faults the faults, in time order
+ * @param faultNanos how long faults are injected
+ * @param leavesMinorityDead whether some stopped members stay down after the faults are healed
+ * @param workload the client workload
+ * @param olderPerMille how many of 1,000 starts use a version without the latest protocol level; 0 if there is only one
+ *     version
  */
 public record Plan(
         int members,
@@ -35,21 +36,21 @@ public record Plan(
     }
 
     /**
-     * What clients do.
+     * The client workload.
      *
-     * @param memberClients that are on the members' machines
-     * @param remoteClients on machines of their own
-     * @param keys how many there are
-     * @param readPercent of the operations
-     * @param thinkNanos how long a client waits before its next operation, on average
-     * @param depth how many operations a client has open at most
-     * @param maxPayloadBytes of a write
-     * @param compactEvery so many entries a program compacts its member's log, more or less; 0 for never
-     * @param sessionTtlMs how much replicated time a session of a remote client lives when nothing is heard of it
-     * @param hasMachines whether the log belongs to machines, and not to programs that listen to it
-     * @param machinesGiveViews whether these are written into snapshots while they go on
-     * @param snapshotBytesPerSecond how fast members give their snapshots to others; 0 for as fast as they can
-     * @param readsByLease whether some reads rely on the leader's lease, and machines have clocks for that
+     * @param memberClients the number of clients on the members' machines
+     * @param remoteClients the number of clients on their own machines
+     * @param keys the number of keys
+     * @param readPercent the percentage of operations that are reads
+     * @param thinkNanos a client's average delay between operations
+     * @param depth the maximum number of pending operations per client
+     * @param maxPayloadBytes the maximum size of a write
+     * @param compactEvery the approximate number of entries between compactions; 0 for never
+     * @param sessionTtlMs how long an idle remote client's session lives, in replicated time
+     * @param hasMachines whether state machines consume the log, rather than listening applications
+     * @param machinesGiveViews whether state machines provide views, so that snapshots are written concurrently
+     * @param snapshotBytesPerSecond the rate limit for serving snapshots; 0 for unlimited
+     * @param readsByLease whether some reads use the leader's lease, in which case clocks stay accurate enough for it
      */
     public record Workload(
             int memberClients,

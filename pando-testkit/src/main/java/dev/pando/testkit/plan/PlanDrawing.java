@@ -10,40 +10,42 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Draws a plan from a seed: which kinds of fault are on, how often each comes, and all else (swarm testing). */
+/**
+ * Generates a plan from a seed, including which kinds of fault are enabled and how often each occurs (swarm testing).
+ */
 public final class PlanDrawing {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
 
-    /** Of 1,000 seeds, how many have a kind on. */
+    /** How many of 1,000 seeds enable a given kind of fault. */
     private static final int KIND_PER_MILLE = 350;
 
-    /** As above, a kind that is to come often. */
+    /** How many of 1,000 seeds enable a kind that is selected to occur often. */
     private static final int OFTEN_PER_MILLE = 700;
 
-    /** How many times as often as another kind such a kind comes where it is on. */
+    /** How much more frequent such a kind is than the others, when enabled. */
     private static final int OFTEN_WEIGHT = 3;
 
     private static final int MIN_KINDS = 4;
 
-    /** In how many of 1,000 seeds programs compact their members' logs. */
+    /** How many of 1,000 seeds compact the log. */
     private static final int COMPACTING_PER_MILLE = 700;
 
-    /** In how many of 1,000 seeds members have machines, where the seed may choose. */
+    /** How many of 1,000 seeds use state machines, if the options leave that open. */
     private static final int MACHINES_PER_MILLE = 400;
 
-    /** In how many of 1,000 seeds sessions of clients expire so soon that a fault may last longer. */
+    /** How many of 1,000 seeds use client sessions short enough to expire during a fault. */
     private static final int SHORT_SESSIONS_PER_MILLE = 400;
 
-    /** In how many of 1,000 seeds members give their snapshots to others at a limited rate. */
+    /** How many of 1,000 seeds limit the rate at which snapshots are served. */
     private static final int SLOW_SNAPSHOTS_PER_MILLE = 300;
 
-    /** In how many of 1,000 seeds members are of two versions. */
+    /** How many of 1,000 seeds mix two versions. */
     private static final int TWO_VERSIONS_PER_MILLE = 250;
 
     private PlanDrawing() {}
 
-    /** Draws it. */
+    /** Generates the plan for a seed. */
     public static Plan draw(SimulationOptions options, long seed) {
         Dice dice = Dice.forPurpose(seed, "plan");
         int members = members(options, dice);
@@ -71,7 +73,7 @@ public final class PlanDrawing {
         return isUpgraded ? dice.nextInt(100, 600) : 0;
     }
 
-    /** Three most often, since that is what most clusters have. */
+    /** Chooses the cluster size. Three is the most likely, because it is the most common in practice. */
     private static int members(SimulationOptions options, Dice dice) {
         int atLeast = dice.happens(100) ? 1 : 2;
         int drawn =
@@ -83,8 +85,8 @@ public final class PlanDrawing {
     }
 
     /**
-     * Those of production in half of the seeds; otherwise so small that they are reached. Without pre-vote now and then: it
-     * hides what elections must hold without it.
+     * Uses the production limits for half of the seeds, and otherwise limits small enough to be reached. Pre-vote is
+     * sometimes disabled, because it can mask bugs in elections.
      */
     private static CoreOptions bounds(Dice dice) {
         CoreOptions usual = CoreOptions.DEFAULT;
@@ -143,7 +145,7 @@ public final class PlanDrawing {
     private static List<PlannedFault> faults(SimulationOptions options, Dice dice, long faultNanos) {
         Map<FaultKind, Integer> weights = weights(options, dice);
         int sum = weights.values().stream().mapToInt(Integer::intValue).sum();
-        // 0.65 to 1.5 a second: there must be time to go on in between.
+        // 0.65 to 1.5 faults per second, which leaves time for progress between them.
         long count = sum == 0 ? 0 : faultNanos * (65 + dice.nextInt(85)) / (100 * SECOND);
         List<Long> times = new ArrayList<>();
         for (long i = 0; i < count; i++) {
@@ -183,7 +185,7 @@ public final class PlanDrawing {
                 return weight.getKey();
             }
         }
-        throw new IllegalStateException("The ticket " + ticket + " is beyond all weights.");
+        throw new IllegalStateException("The random value " + ticket + " exceeds the sum of the weights.");
     }
 
     private static long lasts(FaultKind kind, Dice dice) {

@@ -3,11 +3,11 @@ package dev.pando.testkit.plan;
 import dev.pando.testkit.FaultKind;
 
 /**
- * Something that will go wrong.
+ * A fault in a plan.
  *
- * @param number from 0, in order of time: a run is made smaller by leaving some out
- * @param atNanos when, from the start of the faults
- * @param lastsNanos for how long, where the kind is one that lasts; otherwise when what was taken away comes back
- * @param luck what else there is to decide when it comes about, such as whom it befalls
+ * @param number the zero-based position in time order, by which shrinking omits faults
+ * @param atNanos the time of injection, relative to the start of the fault phase
+ * @param lastsNanos the duration of a lasting fault; for other kinds, the delay until the target is restored
+ * @param luck the seed for the choices made at injection time, such as the target
  */
 public record PlannedFault(int number, long atNanos, FaultKind kind, long lastsNanos, long luck) {}

@@ -1,4 +1,4 @@
-/** What a seed decides before anything happens: the cluster, its clients, and each fault with its time. */
+/** Generates the plan of a run from its seed: the cluster, its clients, and each fault with its time. */
 @NullMarked
 package dev.pando.testkit.plan;
 

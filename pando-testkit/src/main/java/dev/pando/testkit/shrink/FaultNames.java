@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How kinds of faults are called where people read and write them: {@code crash-in-write}. */
+/** Converts between fault kinds and their command-line names, such as {@code crash-in-write}. */
 public final class FaultNames {
     private FaultNames() {}
 
@@ -13,12 +13,12 @@ public final class FaultNames {
         return of(kind.name());
     }
 
-    /** As above, of a kind that is given by the name of its constant. */
+    /** Returns the command-line name for the name of a {@link FaultKind} constant. */
     public static String of(String constant) {
         return constant.toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The kind that is called so; empty if none is. */
+    /** Returns the kind with this command-line name, or empty if there is none. */
     public static Optional<FaultKind> kind(String name) {
         return Arrays.stream(FaultKind.values())
                 .filter(kind -> of(kind).equals(name))

@@ -14,14 +14,14 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 
-/** The arguments of {@code pando sim} that give a run once more. What is as by default is left out. */
+/** Builds the {@code pando sim} arguments that reproduce a run. Options with default values are omitted. */
 public final class Replay {
-    /** Stands for an empty list. */
+    /** The option value for an empty list. */
     public static final String NONE = "none";
 
     private Replay() {}
 
-    /** For one seed, within these bounds and limits. */
+    /** Returns the arguments that run this seed with these options. */
     public static List<String> arguments(SimulationOptions options, long seed) {
         List<String> arguments = new ArrayList<>(List.of("--seed", String.valueOf(seed)));
         SimulationOptions usual = SimulationOptions.DEFAULT;
@@ -45,7 +45,7 @@ public final class Replay {
         return List.copyOf(arguments);
     }
 
-    /** The word for it. */
+    /** Returns the value of {@code --log} that selects this use of the log. */
     public static String nameOf(LogUse use) {
         return use.name().toLowerCase(Locale.ROOT);
     }
@@ -60,7 +60,7 @@ public final class Replay {
         return BigDecimal.valueOf(time.toMillis(), 3).stripTrailingZeros().toPlainString();
     }
 
-    /** Names those that are on, or those that are off, whichever are fewer. */
+    /** Lists the enabled or the disabled kinds, whichever list is shorter. */
     private static List<String> kinds(Set<FaultKind> on) {
         EnumSet<FaultKind> off = EnumSet.allOf(FaultKind.class);
         off.removeAll(on);

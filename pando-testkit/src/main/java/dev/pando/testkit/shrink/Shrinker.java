@@ -18,9 +18,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for the smallest run that fails as a given one does: less time, fewer members, operations and faults. A run
- * fails alike if the same check finds something. Tries in a fixed order, so that the same failure becomes the same
- * small run; what it gives back was run and has failed. Reads no clock: the caller says how long it may go on.
+ * Shrinks a failing run by reducing its duration, members, operations and faults while the same check still fails.
+ * Candidates are tried in a fixed order, so the same failure always shrinks to the same run. The returned run has been
+ * executed and has failed. The shrinker reads no clock; the caller decides how long it may continue.
  */
 public final class Shrinker {
     private static final long NANOS = 1_000_000_000L;
@@ -30,9 +30,11 @@ public final class Shrinker {
     private final BooleanSupplier mayGoOn;
 
     /**
-     * @param runner runs the seed that fails, within the bounds that it is given
-     * @param maxRuns how many runs are tried at most
-     * @param mayGoOn is asked before each run; once it says no, the smallest so far it is
+     * Creates a shrinker.
+     *
+     * @param runner runs the failing seed with the given options
+     * @param maxRuns the maximum number of runs to try
+     * @param mayGoOn called before each run; once it returns false, the smallest failing run so far is the result
      */
     public Shrinker(Function<SimulationOptions, SimulationResult> runner, int maxRuns, BooleanSupplier mayGoOn) {
         this.runner = runner;
@@ -41,9 +43,9 @@ public final class Shrinker {
     }
 
     /**
-     * Makes a run smaller.
+     * Shrinks a failing run.
      *
-     * @param failing how it goes with these options: with a violation
+     * @param failing the result of running with {@code options}, which must have a violation
      */
     public Shrunk shrink(SimulationOptions options, SimulationResult failing) {
         Violation violation = failing.violation();
@@ -55,11 +57,11 @@ public final class Shrinker {
         return new Shrunk(search.options, search.result, search.runs);
     }
 
-    /** One failure's way down. */
+    /** The state of shrinking one failure. */
     private final class Search {
         private final String what;
         private final Set<SimulationOptions> tried = new HashSet<>();
-        /** The smallest that fails so far, and how it goes. */
+        /** The options of the smallest failing run so far; its result follows. */
         private SimulationOptions options;
 
         private SimulationResult result;
@@ -71,7 +73,10 @@ public final class Shrinker {
             this.what = what;
         }
 
-        /** One thing less may make another superfluous. What makes each further run shorter comes first. */
+        /**
+         * Repeats until nothing shrinks, since one reduction can enable another. Reductions that speed up later runs
+         * come first.
+         */
         void untilNothingHelps() {
             SimulationOptions before;
             do {
@@ -83,7 +88,7 @@ public final class Shrinker {
             } while (!options.equals(before));
         }
 
-        /** The run ends with the violation, so that faults planned for later have no part in it. */
+        /** A run ends at its violation, so faults planned for later are irrelevant. */
         private void cutTime() {
             int now = seconds(options.faultTime().toNanos());
             int violated = seconds(result.virtualNanos());
@@ -92,7 +97,7 @@ public final class Shrinker {
             descend(over ? violated : now, cut);
         }
 
-        /** Upwards: there are few to try, and runs with few members are short. */
+        /** Tries cluster sizes in ascending order: there are few, and small clusters run quickly. */
         private void dropMembers() {
             int now = options.plan().members();
             int most = now == 0 ? result.members() : now - 1;
@@ -104,7 +109,7 @@ public final class Shrinker {
             }
         }
 
-        /** Clients have begun somewhat more operations than have ended with a known outcome. */
+        /** Clients start somewhat more operations than end with a known outcome, so two limits are tried. */
         private void dropOperations() {
             int now = options.plan().operations();
             int ended = (int) Math.min(result.operations(), Integer.MAX_VALUE / 4);
@@ -121,7 +126,7 @@ public final class Shrinker {
             }
         }
 
-        /** Delta debugging (Zeller): leaves out ever smaller parts, until no single fault can be left out. */
+        /** Delta debugging (Zeller): removes ever smaller groups of faults until no single fault can be removed. */
         private void dropFaults() {
             List<Integer> faults = faultsNow();
             if (faults.isEmpty() || fails(withFaults(List.of()))) {
@@ -167,9 +172,9 @@ public final class Shrinker {
         }
 
         /**
-         * Halves what is left between what fails and what does not.
+         * Finds the smallest failing amount by binary search.
          *
-         * @param failing an amount with which it fails
+         * @param failing an amount that is known to fail
          */
         private void descend(int failing, IntFunction<SimulationOptions> amount) {
             int low = 0;
@@ -184,7 +189,7 @@ public final class Shrinker {
             }
         }
 
-        /** Whether a smaller run fails alike: then it is the one to go on from. */
+        /** Returns whether the smaller run fails the same check. If so, shrinking continues from that run. */
         private boolean fails(SimulationOptions smaller) {
             if (runs >= maxRuns || tried.contains(smaller) || !mayGoOn.getAsBoolean()) {
                 return false;

@@ -5,14 +5,14 @@ import dev.pando.testkit.SimulationResult;
 import java.util.List;
 
 /**
- * A failing run, as small as it was found.
+ * The smallest failing run that the shrinker found.
  *
- * @param options that give it
- * @param result how it goes: with a violation
- * @param runs how many were tried to find it
+ * @param options the options that reproduce the run
+ * @param result the run's result, which has a violation
+ * @param runs the number of runs tried
  */
 public record Shrunk(SimulationOptions options, SimulationResult result, int runs) {
-    /** The arguments of {@code pando sim} that replay it. */
+    /** Returns the {@code pando sim} arguments that replay the run. */
     public List<String> arguments() {
         return Replay.arguments(options, result.seed());
     }

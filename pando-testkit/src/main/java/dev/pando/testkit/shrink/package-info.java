@@ -1,4 +1,4 @@
-/** Makes a failing run short, for a person to read, and says how to replay it. */
+/** Shrinks a failing run so that it is easier to analyse, and builds the command that replays it. */
 @NullMarked
 package dev.pando.testkit.shrink;
 

@@ -11,18 +11,18 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Spots what is rare about terms, votes and leaders. */
+/** Detects rare situations that involve terms, votes and leaders. */
 final class ElectionSituations implements Observer {
     private final ClusterHistory history;
     private final Reached reached;
     private final BooleanSupplier isPartitioned;
 
-    /** Members that led when their process ended. */
+    /** Members that were leader when their process ended. */
     private final Set<MemberHistory> ledAtEnd = new HashSet<>();
 
     private long lastLedTerm;
 
-    /** The term in which a leader has ordered an election (§3.10), and of whom. */
+    /** The latest TimeoutNow that a leader sent (§3.10), which gives the term and the target of the transfer. */
     private Message.@Nullable TimeoutNow ordered;
 
     ElectionSituations(ClusterHistory history, Reached reached, BooleanSupplier isPartitioned) {
@@ -59,7 +59,7 @@ final class ElectionSituations implements Observer {
                 reached.reached(Situation.TWO_LEADERS_AT_ONCE);
                 reached.reachedIf(isPartitioned.getAsBoolean(), Situation.BOTH_HALVES_LEAD);
             }
-            // Its log had the new leader's no-op appended already.
+            // The new leader's log already includes its no-op entry.
             reached.reachedIf(
                     other.isUp()
                             && other.core().configuration().configuration().isVoter(other.id())

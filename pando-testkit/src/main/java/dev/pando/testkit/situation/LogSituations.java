@@ -14,11 +14,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Spots what is rare about logs: on disk, cut, and behind. */
+/** Detects rare situations that involve logs: lost writes, truncation and lagging followers. */
 final class LogSituations implements Observer {
     private final Reached reached;
 
-    /** Whose log is about to begin anew after a snapshot. */
+    /** Members whose log is about to be replaced by a snapshot. */
     private final Set<MemberHistory> installing = new HashSet<>();
 
     private final Leases leases = new Leases();

@@ -12,17 +12,17 @@ import dev.pando.testkit.history.Observer;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Spots what is rare about changes of the membership. */
+/** Detects rare situations that involve membership changes. */
 final class MembershipSituations implements Observer {
     private final ClusterHistory history;
     private final Reached reached;
 
-    /** The term of the committed entry that made a learner of each. */
+    /** For each learner, the term of the committed entry that added it. */
     private final Map<MemberId, Long> learnerSince = new HashMap<>();
 
     private Configuration last = Configuration.EMPTY;
 
-    /** In which that was appended. */
+    /** The term in which the last committed configuration was appended. */
     private long lastTerm;
 
     MembershipSituations(ClusterHistory history, Reached reached) {

@@ -6,12 +6,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** How often each situation came about in a run. */
+/** Counts how often each situation occurred in a run. */
 public final class Reached {
     private final Map<Situation, Integer> counts = new EnumMap<>(Situation.class);
     private final Consumer<Situation> onFirst;
 
-    /** @param onFirst hears of each situation the first time */
+    /**
+     * Creates the counters.
+     *
+     * @param onFirst called on the first occurrence of each situation
+     */
     public Reached(Consumer<Situation> onFirst) {
         this.onFirst = onFirst;
     }
@@ -28,7 +32,7 @@ public final class Reached {
         }
     }
 
-    /** By name; those that were not reached are left out. */
+    /** Returns the counts by name, omitting situations that did not occur. */
     public SortedMap<String, Integer> counts() {
         SortedMap<String, Integer> byName = new TreeMap<>();
         counts.forEach((situation, count) -> byName.put(situation.name(), count));

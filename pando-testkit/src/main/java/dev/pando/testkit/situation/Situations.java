@@ -5,14 +5,14 @@ import dev.pando.testkit.history.Observer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Those who spot situations. */
+/** The list of all situation detectors. */
 public final class Situations {
     private Situations() {}
 
     /**
-     * New ones, for one run.
+     * Creates the detectors for one run.
      *
-     * @param isPartitioned whether some way is cut now
+     * @param isPartitioned whether any network link is currently cut
      */
     public static List<Observer> spotters(ClusterHistory history, Reached reached, BooleanSupplier isPartitioned) {
         return List.of(

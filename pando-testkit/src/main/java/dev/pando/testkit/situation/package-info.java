@@ -1,4 +1,4 @@
-/** Rare situations that a run has to reach now and then, or it proves nothing. */
+/** Detects the rare situations that simulation runs must reach to give meaningful coverage. */
 @NullMarked
 package dev.pando.testkit.situation;
 

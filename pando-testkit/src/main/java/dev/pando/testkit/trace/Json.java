@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 
-/**
- * Writes JSON that can stand inside an HTML script element: in ASCII, and without any character that means something
- * there.
- */
+/** Writes JSON that is safe inside an HTML script element: ASCII only, with HTML special characters escaped. */
 final class Json {
     private static final String PLAIN = "<>&'\"\\";
 

@@ -2,7 +2,7 @@ package dev.pando.testkit.trace;
 
 import java.util.Arrays;
 
-/** A growing column of numbers, unboxed: there are hundreds of thousands. */
+/** A growable list of unboxed longs. A trace has hundreds of thousands of values. */
 final class Numbers {
     private long[] values = new long[16];
     private int size;

@@ -3,18 +3,18 @@ package dev.pando.testkit.trace;
 import java.util.List;
 
 /**
- * What a {@link TraceRecorder} has kept of a run.
+ * The events of a run that a {@link TraceRecorder} retained.
  *
- * @param events in the order in which they were told
- * @param leftOut how many messages' events and marks there were too many, the oldest of all
- * @param leftOutBeforeNanos from when on nothing is left out; 0 if nothing is
+ * @param events the events, in recording order
+ * @param leftOut the number of oldest message events and marks that were discarded because of the recorder's limit
+ * @param leftOutBeforeNanos the time from which the recording is complete, or 0 if nothing was discarded
  */
 public record Recording(List<TraceEvent> events, long leftOut, long leftOutBeforeNanos) {
     public Recording {
         events = List.copyOf(events);
     }
 
-    /** Tells all of it again. */
+    /** Replays all events to {@code trace}. */
     public void replay(Trace trace) {
         events.forEach(event -> event.tell(trace));
     }

@@ -9,12 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings together what belongs together (a message's start and its end, both ends of a span) and writes it as the data
- * of the picture, in columns: numbers that rise are written as differences, and each text once. The resource
- * {@code model.js} reads it.
+ * Writes a recording as the data for the space-time diagram, which the resource {@code model.js} reads. It pairs sends
+ * with arrivals and span starts with ends. The output is columnar: increasing numbers are delta-encoded, and each text
+ * is stored once.
  */
 final class SpaceTime implements Trace {
-    /** In place of a delay or an end that never came. */
+    /** Marks a message that never arrived or a span that never ended. */
     private static final long NEVER = -1;
 
     private static final List<Mark> MARKS = List.of(Mark.values());
@@ -27,7 +27,7 @@ final class SpaceTime implements Trace {
     private final Numbers roleName = new Numbers();
     private final Numbers roleTerm = new Numbers();
 
-    // Looked up by number alone: their order is never seen.
+    // Used only for lookups, so iteration order does not matter.
     private final Map<Long, Integer> messageRows = new HashMap<>();
     private final Map<Long, Integer> spanRows = new HashMap<>();
 
@@ -37,7 +37,7 @@ final class SpaceTime implements Trace {
     private final Numbers sentText = new Numbers();
     private final Numbers delay = new Numbers();
 
-    /** Messages that came once more, and how long after they were sent. */
+    /** Duplicate deliveries: the message's row, and the delay since it was sent. */
     private final Numbers againRow = new Numbers();
 
     private final Numbers againDelay = new Numbers();
@@ -55,7 +55,7 @@ final class SpaceTime implements Trace {
     private TraceEvent.@Nullable Violated violated;
     private long endNanos;
 
-    /** Nanoseconds, each written as the difference to the one before. */
+    /** A column of delta-encoded timestamps, in nanoseconds. */
     private static final class Column {
         private final Numbers differences = new Numbers();
         private final Numbers values = new Numbers();
@@ -113,7 +113,7 @@ final class SpaceTime implements Trace {
         reach(atNanos);
         Integer row = messageRows.get(message);
         if (row == null) {
-            return; // its start was left out
+            return; // the send event was discarded
         }
         long took = atNanos - sentAt.get(row);
         if (delay.get(row) == NEVER) {

@@ -1,14 +1,14 @@
 package dev.pando.testkit.trace;
 
 /**
- * Is told all that happens in a run, in order of time. Machines are numbered from 0; times are virtual, in nanoseconds
- * since the start.
+ * Receives all events of a run in time order. Machines are numbered from 0. Times are virtual, in nanoseconds since the
+ * start of the run.
  */
 public interface Trace {
-    /** Takes no notice. */
+    /** A trace that ignores all events. */
     Trace NONE = new Trace() {};
 
-    /** Things that happen at one moment. */
+    /** The kinds of instantaneous event. */
     enum Mark {
         CRASH,
         START,
@@ -21,11 +21,11 @@ public interface Trace {
         SITUATION
     }
 
-    /** A machine is there from now on. */
+    /** Reports that a machine was added. */
     default void machine(long atNanos, int machine, String name) {}
 
     /**
-     * What a member is from now on.
+     * Reports a member's new role.
      *
      * @param role {@code leader}, {@code candidate}, {@code pre-candidate}, {@code follower}, {@code learner}, or
      *     {@code down}
@@ -33,33 +33,34 @@ public interface Trace {
     default void role(long atNanos, int machine, String role, long term) {}
 
     /**
-     * A message leaves.
+     * Reports that a message was sent.
      *
-     * @param message numbers messages; {@link #arrived} says that it came. What never comes is lost
+     * @param message the message's number, which is passed to {@link #arrived} on delivery. A message that never
+     *     arrives was lost
      */
     default void sent(long atNanos, long message, int from, int to, String text) {}
 
-    /** A message has come. May be told twice of one message, where it is repeated. */
+    /** Reports that a message arrived. Called twice for a duplicated message. */
     default void arrived(long atNanos, long message) {}
 
     /**
-     * Something happened.
+     * Reports an instantaneous event.
      *
-     * @param machine where; -1 for the whole cluster
+     * @param machine the affected machine, or -1 for the whole cluster
      */
     default void mark(long atNanos, int machine, Mark mark, String text) {}
 
     /**
-     * Something begins that lasts: a partition, a pause, a slow disk.
+     * Reports the start of a span, such as a partition, a pause or a slow disk.
      *
-     * @param span numbers them; {@link #end} says that it is over
-     * @param machine where; -1 for the whole cluster
+     * @param span the span's number, which is passed to {@link #end} when it ends
+     * @param machine the affected machine, or -1 for the whole cluster
      */
     default void begin(long atNanos, long span, int machine, String text) {}
 
-    /** Something that lasted is over. */
+    /** Reports the end of a span. */
     default void end(long atNanos, long span) {}
 
-    /** What must not happen has happened; nothing more follows. */
+    /** Reports a violation. This is the last event of the run. */
     default void violation(long atNanos, int machine, String text) {}
 }

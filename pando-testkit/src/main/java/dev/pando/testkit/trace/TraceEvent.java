@@ -1,22 +1,22 @@
 package dev.pando.testkit.trace;
 
-/** One thing that a {@link Trace} was told. Equal events are equal values, so that recordings compare. */
+/** One recorded call to a {@link Trace}. Events are values, so recordings can be compared for equality. */
 public sealed interface TraceEvent {
-    /** Virtual time since the start. */
+    /** Returns the virtual time since the start of the run. */
     long atNanos();
 
-    /** Says it again, to another trace. */
+    /** Replays this event to {@code trace}. */
     void tell(Trace trace);
 
     /**
-     * Whether the picture of what follows is wrong without it, however long ago it was. There are few of these: a
-     * machine's role holds until the next, a partition until its end.
+     * Returns whether the event is needed to display later events correctly, however old it is. Such events are rare:
+     * for example, a role holds until the next role, and a partition until it ends.
      */
     default boolean lasts() {
         return true;
     }
 
-    /** {@link Trace#machine}. */
+    /** A call to {@link Trace#machine}. */
     record Machine(long atNanos, int machine, String name) implements TraceEvent {
         @Override
         public void tell(Trace trace) {
@@ -24,7 +24,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** {@link Trace#role}. */
+    /** A call to {@link Trace#role}. */
     record Role(long atNanos, int machine, String role, long term) implements TraceEvent {
         @Override
         public void tell(Trace trace) {
@@ -32,7 +32,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** {@link Trace#sent}. */
+    /** A call to {@link Trace#sent}. */
     record Sent(long atNanos, long message, int from, int to, String text) implements TraceEvent {
         @Override
         public void tell(Trace trace) {
@@ -45,7 +45,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** {@link Trace#arrived}. */
+    /** A call to {@link Trace#arrived}. */
     record Arrived(long atNanos, long message) implements TraceEvent {
         @Override
         public void tell(Trace trace) {
@@ -58,7 +58,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** {@link Trace#mark}. */
+    /** A call to {@link Trace#mark}. */
     record Marked(long atNanos, int machine, Trace.Mark mark, String text) implements TraceEvent {
         @Override
         public void tell(Trace trace) {
@@ -71,7 +71,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** {@link Trace#begin}. */
+    /** A call to {@link Trace#begin}. */
     record Begun(long atNanos, long span, int machine, String text) implements TraceEvent {
         @Override
         public void tell(Trace trace) {
@@ -79,7 +79,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** {@link Trace#end}. */
+    /** A call to {@link Trace#end}. */
     record Ended(long atNanos, long span) implements TraceEvent {
         @Override
         public void tell(Trace trace) {
@@ -87,7 +87,7 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** {@link Trace#violation}. */
+    /** A call to {@link Trace#violation}. */
     record Violated(long atNanos, int machine, String text) implements TraceEvent {
         @Override
         public void tell(Trace trace) {

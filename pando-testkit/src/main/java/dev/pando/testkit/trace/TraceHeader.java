@@ -3,13 +3,13 @@ package dev.pando.testkit.trace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands above a picture: which run it is, and how to see it again.
+ * The header of a trace page, which identifies the run and shows how to replay it.
  *
- * @param title in a few words
- * @param seed of the run
- * @param commit of the sources that ran; an empty one is not shown
- * @param command that replays the run
- * @param violation what went wrong, one sentence; null if nothing did
+ * @param title a short title
+ * @param seed the run's seed
+ * @param commit the source commit that ran; hidden if empty
+ * @param command the command that replays the run
+ * @param violation a one-sentence description of the failure, or null if the run passed
  */
 public record TraceHeader(
         String title,

@@ -12,11 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a recording as a space-time picture: one HTML file that needs nothing else, in any browser, without a network.
- * The page and what draws it are resources beside this class; this puts them, the header and the data into one file.
+ * Writes a recording as a space-time diagram in a self-contained HTML file that works offline in any browser. It
+ * combines the page and scripts, which are resources next to this class, with the header and the data.
  */
 public final class TraceHtml {
-    /** In the order of their use: each may use what stands in those before it. */
+    /** In dependency order: each script may use those before it. */
     private static final List<String> SCRIPTS = List.of(
             "model.js",
             "kinds.js",
@@ -49,12 +49,12 @@ public final class TraceHtml {
         this.out = out;
     }
 
-    /** Writes the page, to be stored in UTF-8. */
+    /** Writes the page, which must be stored as UTF-8. */
     public static void write(TraceHeader header, Recording recording, Appendable out) throws IOException {
         new TraceHtml(header, recording, out).fill(resource("page.html"));
     }
 
-    /** As {@link #write(TraceHeader, Recording, Appendable)}, to a file. */
+    /** Like {@link #write(TraceHeader, Recording, Appendable)}, but writes to a file. */
     public static void write(TraceHeader header, Recording recording, Path file) throws IOException {
         try (Writer out =
                 new BufferedWriter(new OutputStreamWriter(Files.newOutputStream(file), StandardCharsets.UTF_8))) {
@@ -62,7 +62,7 @@ public final class TraceHtml {
         }
     }
 
-    /** The page has slots of the form {@code <!--{name}-->}; what is put in is not looked at again. */
+    /** Fills the page's slots of the form {@code <!--{name}-->}. Inserted text is not scanned for further slots. */
     private void fill(String page) throws IOException {
         int done = 0;
         for (int start = page.indexOf(SLOT_START); start >= 0; start = page.indexOf(SLOT_START, done)) {
@@ -79,11 +79,11 @@ public final class TraceHtml {
             case "title" -> text(header.title());
             case "facts" -> facts();
             case "violation" -> banner("violation", "Violation", header.violation());
-            case "left-out" -> banner("left-out", "Left out", leftOut());
+            case "left-out" -> banner("left-out", "Omitted", leftOut());
             case "style" -> out.append(resource("page.css"));
             case "script" -> scripts();
             case "data" -> SpaceTime.write(recording, out);
-            default -> throw new IllegalStateException("The page has a slot that nothing fills: " + slot + ".");
+            default -> throw new IllegalStateException("The trace page has an unknown slot: " + slot + ".");
         }
     }
 
@@ -141,7 +141,7 @@ public final class TraceHtml {
     private static String resource(String name) throws IOException {
         try (InputStream in = TraceHtml.class.getResourceAsStream(name)) {
             if (in == null) {
-                throw new IllegalStateException("The testkit lacks its resource " + name + ".");
+                throw new IllegalStateException("The testkit resource " + name + " is missing.");
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -6,20 +6,20 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Keeps what it is told. A violation ends its run, so the latest events are those that explain it: beyond a bound the
- * oldest messages and marks go, while machines, roles and what lasts stay. Belongs to the thread that runs the
- * simulation.
+ * Records trace events in bounded memory. A violation ends its run, so the latest events are the ones that explain it.
+ * Beyond the limit, the oldest messages and marks are discarded, while machines, roles and spans are kept. Use it only
+ * on the thread that runs the simulation.
  */
 public final class TraceRecorder implements Trace {
-    /** Some 200,000 messages, in about 50 MB; a minute of virtual time has a quarter of that. */
+    /** Holds about 200,000 messages in about 50 MB. A minute of virtual time produces a quarter of that. */
     public static final int DEFAULT_LIMIT = 400_000;
 
     private final int limit;
 
-    /** What lasts, from before the first of {@link #latest}. */
+    /** The lasting events that are older than the first event in {@link #latest}. */
     private final List<TraceEvent> lasting = new ArrayList<>();
 
-    /** No more than {@link #limit}. */
+    /** The most recent events, at most {@link #limit}. */
     private final Deque<TraceEvent> latest = new ArrayDeque<>();
 
     private long lastNanos;
@@ -30,15 +30,16 @@ public final class TraceRecorder implements Trace {
         this(DEFAULT_LIMIT);
     }
 
-    /** Keeps the {@code limit} latest events, and of the older ones those without which the later ones say nothing. */
+    /** Creates a recorder that keeps the latest {@code limit} events, and the older events needed to interpret them. */
     public TraceRecorder(int limit) {
         if (limit < 1) {
-            throw new IllegalArgumentException("A recorder keeps one event or more, not " + limit + ".");
+            throw new IllegalArgumentException("The recorder's limit must be at least 1 event, but was " + limit
+                    + ".");
         }
         this.limit = limit;
     }
 
-    /** What has been told until now. */
+    /** Returns the events recorded so far. */
     public Recording recording() {
         List<TraceEvent> events = new ArrayList<>(lasting.size() + latest.size());
         events.addAll(lasting);
@@ -88,7 +89,7 @@ public final class TraceRecorder implements Trace {
 
     private void add(TraceEvent event) {
         if (event.atNanos() < lastNanos) {
-            throw new IllegalArgumentException("Time goes back from " + lastNanos + " ns to " + event + ".");
+            throw new IllegalArgumentException("Time goes backwards, from " + lastNanos + " ns to " + event + ".");
         }
         lastNanos = event.atNanos();
         latest.addLast(event);

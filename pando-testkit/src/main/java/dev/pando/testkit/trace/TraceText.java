@@ -11,9 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Writes what it is told as text, one line for each event, in UTF-8: the time in milliseconds, where, and what. Equal
- * traces give equal bytes, so that {@code diff} shows where two runs part. It can be told by a run, or by a
- * {@link Recording}.
+ * Writes trace events as UTF-8 text, one line per event: the time in milliseconds, the machine and a description. Equal
+ * traces produce identical bytes, so {@code diff} shows where two runs diverge. Events can come from a live run or from
+ * a {@link Recording}.
  */
 public final class TraceText implements Trace {
     private static final int TIME_WIDTH = 13;
@@ -23,17 +23,17 @@ public final class TraceText implements Trace {
 
     private final Appendable out;
 
-    // Looked up by number alone: their order is never seen.
+    // Used only for lookups, so iteration order does not matter.
     private final Map<Integer, String> names = new HashMap<>();
     private final Map<Long, TraceEvent.Sent> messages = new HashMap<>();
     private final Map<Long, TraceEvent.Begun> spans = new HashMap<>();
 
-    /** Writes there; what goes wrong with that comes as {@link UncheckedIOException}. */
+    /** Creates a trace that writes to {@code out}. Write errors are thrown as {@link UncheckedIOException}. */
     public TraceText(Appendable out) {
         this.out = out;
     }
 
-    /** Writes a recording, and what it lacks. */
+    /** Writes a recording, preceded by a note if events were discarded. */
     public static void write(Recording recording, Appendable out) throws IOException {
         if (recording.leftOut() > 0) {
             out.append("# ").append(leftOutNote(recording)).append('\n');
@@ -45,7 +45,7 @@ public final class TraceText implements Trace {
         }
     }
 
-    /** As {@link #write(Recording, Appendable)}, to a file. */
+    /** Like {@link #write(Recording, Appendable)}, but writes to a file. */
     public static void write(Recording recording, Path file) throws IOException {
         try (Writer out = Files.newBufferedWriter(file)) {
             write(recording, out);
@@ -55,7 +55,7 @@ public final class TraceText implements Trace {
     @Override
     public void machine(long atNanos, int machine, String name) {
         names.put(machine, name);
-        line(atNanos, machine, "is there");
+        line(atNanos, machine, "is added");
     }
 
     @Override
@@ -73,9 +73,9 @@ public final class TraceText implements Trace {
     public void arrived(long atNanos, long message) {
         TraceEvent.Sent sent = messages.get(message);
         if (sent == null) {
-            line(atNanos, -1, "#" + message + " arrives, which was sent before this begins");
+            line(atNanos, -1, "#" + message + " arrives (sent before the start of this trace)");
         } else {
-            line(atNanos, sent.to(), "gets #" + message + " of " + place(sent.from()) + ": " + sent.text());
+            line(atNanos, sent.to(), "receives #" + message + " from " + place(sent.from()) + ": " + sent.text());
         }
     }
 
@@ -94,7 +94,7 @@ public final class TraceText implements Trace {
     public void end(long atNanos, long span) {
         TraceEvent.Begun begun = spans.remove(span);
         if (begun != null) {
-            line(atNanos, begun.machine(), "is over: " + begun.text());
+            line(atNanos, begun.machine(), "ends: " + begun.text());
         }
     }
 
@@ -103,10 +103,10 @@ public final class TraceText implements Trace {
         line(atNanos, machine, "VIOLATION: " + text);
     }
 
-    /** For a person, of a recording that lacks something. */
+    /** Returns the note that describes the discarded events of a recording. */
     static String leftOutNote(Recording recording) {
-        return recording.leftOut() + " events of messages and marks before " + millis(recording.leftOutBeforeNanos())
-                + " ms are left out; roles, partitions and the like are all there.";
+        return recording.leftOut() + " message events and marks before " + millis(recording.leftOutBeforeNanos())
+                + " ms are omitted; roles, partitions and other spans are complete.";
     }
 
     static String millis(long nanos) {
@@ -132,7 +132,7 @@ public final class TraceText implements Trace {
         }
     }
 
-    /** Payloads are arbitrary: what would break the line, the terminal or the file is written by its number. */
+    /** Escapes characters that would break the line, the terminal or the file, since payloads are arbitrary. */
     private static CharSequence onOneLine(CharSequence text) {
         if (text.codePoints().noneMatch(TraceText::isUnprintable)) {
             return text;

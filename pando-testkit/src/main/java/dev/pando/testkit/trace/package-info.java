@@ -1,4 +1,4 @@
-/** What happened in a run, for a person: recorded, and drawn as a space-time picture. */
+/** Records the events of a run and renders them as text or as a space-time diagram. */
 @NullMarked
 package dev.pando.testkit.trace;
 

@@ -35,9 +35,9 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Concurrent clients that write and read keys, and tell the oracle's history what they saw. Some use the members that run
- * on machines, any of them that is up; others are programs of their own, that keep a session and fall back to another
- * member when theirs is gone. Closed loops: each client has a few operations open at most.
+ * Concurrent clients that read and write keys and record the results in a {@link History}. Some call any running member
+ * directly. Others are remote clients that keep a session and fail over to another member. The workload is closed-loop:
+ * each client has a limited number of pending operations.
  */
 public final class Clients implements Load {
     private static final long PATIENCE_NANOS = 4_000_000_000L;
@@ -52,7 +52,7 @@ public final class Clients implements Load {
 
     private final Store store;
 
-    /** Under which number the oracle knows the session of the member that runs on a machine. */
+    /** The client number that the history uses for the session of each machine's member. */
     private final Map<Machine, Integer> sessions = new LinkedHashMap<>();
 
     private final List<Remote> remotes = new ArrayList<>();
@@ -62,7 +62,7 @@ public final class Clients implements Load {
     private int operationsLeft;
     private boolean isStopped;
 
-    /** Operations that have not ended, by machine of the member or client that they were asked of. */
+    /** The number of pending operations, by the machine of the member or client that received them. */
     private final Map<Machine, int[]> open = new LinkedHashMap<>();
 
     public Clients(
@@ -84,7 +84,7 @@ public final class Clients implements Load {
                 : new ProgramsOnLog(world, plan, reached);
     }
 
-    /** What members run with, for these clients. */
+    /** Returns the member options that this workload needs. */
     public static RaftOptions memberOptions(RaftOptions options, Plan.Workload plan) {
         return plan.hasMachines() ? MachinesOnLog.options(options, plan) : options;
     }
@@ -117,7 +117,7 @@ public final class Clients implements Load {
         return open.values().stream().mapToInt(count -> count[0]).sum();
     }
 
-    // Programs on members' machines
+    // Applications on the members' machines
 
     @Override
     public void memberStarted(Machine machine, LocalMember member, Executor executor) {
@@ -139,7 +139,7 @@ public final class Clients implements Load {
         callersMustHear(machine, machine.processes(), 0);
     }
 
-    /** Once its processor has been at work for two looks in a row, nobody waits for a member that has stopped. */
+    /** Checks that no caller still waits for a stopped member once its CPU has been running for two checks in a row. */
     private void callersMustHear(Machine machine, int process, int looks) {
         world.time().schedule(HEARS_NANOS, () -> {
             int[] count = open.get(machine);
@@ -151,7 +151,7 @@ public final class Clients implements Load {
             } else if (count[0] > 0) {
                 onViolation.accept(new Violation(
                         "CallersHear",
-                        count[0] + " callers wait for the member on " + machine + ", which has stopped"));
+                        count[0] + " callers are still waiting for the member on " + machine + ", which has stopped"));
             }
         });
     }
@@ -182,7 +182,7 @@ public final class Clients implements Load {
                 @Override
                 public void broke(Machine broken, Throwable failure) {
                     onViolation.accept(
-                            new Violation("Client", "the client on " + broken + " broke: " + failure, failure));
+                            new Violation("Client", "the client on " + broken + " failed: " + failure, failure));
                 }
             });
             machine.startClient((loop, transport) -> {
@@ -212,11 +212,11 @@ public final class Clients implements Load {
         return probes;
     }
 
-    /** One of them: thinks, begins an operation, and so on. */
+    /** A client that alternates between waiting and starting an operation. */
     private abstract class Client {
         final Dice dice;
 
-        /** Those of its operations that it has not lost patience with. */
+        /** The number of this client's operations that are pending and have not timed out. */
         private int mine;
 
         Client(Dice dice) {
@@ -261,7 +261,7 @@ public final class Clients implements Load {
         }
     }
 
-    /** Uses whichever member it comes upon. */
+    /** A client that calls a random running member directly. */
     private final class OnMembers extends Client {
         OnMembers(Dice dice) {
             super(dice);
@@ -282,7 +282,7 @@ public final class Clients implements Load {
         }
     }
 
-    /** A program of its own. */
+    /** A remote client on its own machine. */
     private final class Remote extends Client {
         private final Machine machine;
         private final ThreadlessClient client;
@@ -311,7 +311,9 @@ public final class Clients implements Load {
             return found(machine, call, store.read(client, key));
         }
 
-        /** Its session may have expired while it was cut off: then it may say once that it does not know. */
+        /**
+         * Writes once, and retries once after an unknown outcome, since the session may have expired during a fault.
+         */
         CompletableFuture<?> probe() {
             skipRefusedValues();
             return write().handle((done, failure) -> failure)
@@ -328,7 +330,7 @@ public final class Clients implements Load {
         }
     }
 
-    /** The next value is one that machines take. */
+    /** Skips values that the state machine would reject or fail on. */
     private void skipRefusedValues() {
         while (KeyValueMachine.isRefused(new Payload(0, lastValue + 1))
                 || KeyValueMachine.isTooMuch(new Payload(0, lastValue + 1))) {
@@ -387,7 +389,7 @@ public final class Clients implements Load {
         append.whenComplete((where, failure) -> {
             count[0]--;
             if (failure == null && where == null) {
-                onViolation.accept(new Violation("TypedErrors", "an append was done, and nowhere"));
+                onViolation.accept(new Violation("TypedErrors", "an append succeeded without returning its position"));
             } else if (failure == null) {
                 Machine now = cluster.leader();
                 reached.reachedIf(leader != null && now != null && leader != now, Situation.ANSWERED_BY_ANOTHER_LEADER);
@@ -402,7 +404,7 @@ public final class Clients implements Load {
         return append;
     }
 
-    /** Callers only get failures that say whether they may have taken effect. */
+    /** Checks that a caller's failure is a typed exception that says whether the call may have taken effect. */
     private RaftException judge(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
@@ -410,8 +412,8 @@ public final class Clients implements Load {
             return known;
         }
         if (!(cause instanceof CancellationException)) {
-            onViolation.accept(new Violation("TypedErrors", "a caller got " + cause, cause));
+            onViolation.accept(new Violation("TypedErrors", "a caller got the untyped exception " + cause, cause));
         }
-        return new OutcomeUnknownException("Not one of Pando's: " + cause);
+        return new OutcomeUnknownException("Not a RaftException: " + cause);
     }
 }

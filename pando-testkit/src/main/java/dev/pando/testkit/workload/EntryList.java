@@ -18,12 +18,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 
 /**
- * All that a member hands over to a subscriber, from the first entry on: in order, without gaps, each once. What it makes of the
- * log are the entries themselves, so that a snapshot of it says exactly what it had: it begins with the member's snapshot, if
- * there is one, and again whenever it was too slow for the log.
+ * A subscriber that collects all entries that a member delivers, and checks that they arrive in order, exactly once and
+ * without gaps. Its state is the entries themselves, so its snapshot shows exactly what it received. It starts from the
+ * member's snapshot if there is one, and does so again whenever it falls behind compaction.
  */
 final class EntryList implements Flow.Subscriber<Entry> {
-    /** Entries of the group that members have. */
+    /** The id of the Raft group that the members run. */
     private static final long GROUP = 0;
 
     private final Member member;
@@ -31,18 +31,18 @@ final class EntryList implements Flow.Subscriber<Entry> {
     private final Reader reader;
     private final List<Entry> entries = new ArrayList<>();
 
-    /** The snapshot that it begins with could not be read. */
+    /** Whether the initial snapshot could not be read. */
     private boolean isWithoutSnapshot;
 
-    /** What is made of the entries. */
+    /** Consumes the collected entries. */
     interface Reader {
-        /** The next one, which is in the list. */
+        /** Called with the next entry, after it has been added to the list. */
         void next(Entry entry);
 
-        /** The list is another one from now on. */
+        /** Called when the list has been replaced from a snapshot. */
         default void restored(List<Entry> all) {}
 
-        /** The member had dropped what was to come next. */
+        /** Called when the member has compacted the next entry away. */
         default void fellBehind() {}
     }
 
@@ -75,13 +75,13 @@ final class EntryList implements Flow.Subscriber<Entry> {
             snapshot.found().ifPresent(this::restore);
         } catch (RaftException e) {
             isWithoutSnapshot =
-                    true; // it is damaged, and gives way to another; or the member stops, which its owner hears of
+                    true; // it is corrupt and will be replaced, or the member stops and its owner is notified
             return;
         }
         member.log().publisher(entries.size() + 1L, executor).subscribe(this);
     }
 
-    /** A snapshot, closed if there is one. */
+    /** Closes an optional snapshot. */
     private record Closing(Optional<Snapshot> found) implements AutoCloseable {
         @Override
         public void close() {
@@ -98,7 +98,7 @@ final class EntryList implements Flow.Subscriber<Entry> {
             throw new Violation(
                     "SnapshotOfPrograms",
                     member.self() + " has a snapshot up to " + snapshot.index() + " with " + restored.size()
-                            + " entries, for a program that has " + entries.size());
+                            + " entries, for an application that has " + entries.size());
         }
         entries.clear();
         entries.addAll(restored);
@@ -109,11 +109,11 @@ final class EntryList implements Flow.Subscriber<Entry> {
         try {
             return new Entry(LogEntry.decode(GROUP, event, 0, event.length));
         } catch (InvalidEntryException e) {
-            throw new Violation("SnapshotOfPrograms", "an event is not what it was: " + e.getMessage(), e);
+            throw new Violation("SnapshotOfPrograms", "a snapshot event is corrupt: " + e.getMessage(), e);
         }
     }
 
-    /** What a snapshot of this program holds. */
+    /** Returns the snapshot content: one event per entry. */
     List<byte[]> snapshot() {
         List<byte[]> events = new ArrayList<>(entries.size());
         for (Entry entry : entries) {
@@ -128,17 +128,17 @@ final class EntryList implements Flow.Subscriber<Entry> {
         return entries;
     }
 
-    /** Throws a {@link Violation} if a machine was not given exactly what is committed. */
+    /** Throws a {@link Violation} unless the machine received exactly the committed entries. */
     static void checkIsSame(Machine machine, List<Entry> given, List<LogEntry> committed) {
         for (LogEntry entry : committed) {
             boolean isSame = entry.index() <= given.size()
                     && given.get((int) entry.index() - 1).encoded().equals(entry);
             if (!isSame) {
-                throw new Violation("SameLog", machine + " was not given the committed " + entry);
+                throw new Violation("SameLog", machine + " did not receive the committed " + entry);
             }
         }
         if (given.size() != committed.size()) {
-            throw new Violation("SameLog", machine + " was given more than is committed");
+            throw new Violation("SameLog", machine + " received more entries than are committed");
         }
     }
 
@@ -151,7 +151,7 @@ final class EntryList implements Flow.Subscriber<Entry> {
     public void onNext(Entry entry) {
         if (entry.index() != entries.size() + 1L) {
             throw new Violation(
-                    "DeliveryToPrograms", entry + " was handed over, where " + (entries.size() + 1) + " is next");
+                    "DeliveryToPrograms", entry + " was delivered, but the next index is " + (entries.size() + 1));
         }
         entries.add(entry);
         reader.next(entry);
@@ -167,11 +167,12 @@ final class EntryList implements Flow.Subscriber<Entry> {
             }
             reader.fellBehind();
             begin();
-        } // else the member has stopped: whoever watches it has been told why
+        } // otherwise the member has stopped, and its owner has been given the cause
     }
 
     @Override
     public void onComplete() {
-        throw new Violation("DeliveryToPrograms", "the log of " + member.self() + " ended, which no log does");
+        throw new Violation("DeliveryToPrograms", "the log stream of " + member.self()
+                + " completed, but it must never end");
     }
 }

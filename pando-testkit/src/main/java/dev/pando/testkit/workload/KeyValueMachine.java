@@ -19,25 +19,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keys and values as a machine, which also remembers every command that it has carried out. A query is a key. Refuses some
- * values, and can't take others.
+ * A key-value state machine that also remembers every command that it has applied. A query is a key. It deliberately
+ * rejects some values and throws on others.
  */
 final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answer> {
     static final MachineType<byte[], Answer> TYPE = new MachineType<>("key-values", Codec.bytes(), Answer.CODEC);
 
-    /** Whoever asks for this key gets everything. */
+    /** A query for this key returns the whole state. */
     static final int EVERYTHING = -1;
 
     private static final int REFUSED = 23;
 
-    /** Of values that are not refused so many, and one, are more than the machine can take. */
+    /** Multiples of this value that are not rejected make the state machine throw. */
     private static final int TOO_MUCH = 401;
 
     private final boolean givesView;
     private final List<Command> commands = new ArrayList<>();
     private final Map<Integer, Long> values = new HashMap<>();
 
-    /** Of what came with the commands: the same on all members. */
+    /** A digest of the commands' times and random numbers, which must be equal on all members. */
     private long digest;
 
     KeyValueMachine(boolean givesView) {
@@ -45,11 +45,11 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
     }
 
     /**
-     * What came of a command or query.
+     * The result of a command or query.
      *
-     * @param index where the command stood
-     * @param value that was found
-     * @param state everything, where that was asked for
+     * @param index the command's log index
+     * @param value the value found
+     * @param state the whole state, if it was requested
      */
     record Answer(long index, long value, State state) {
         static final Codec<Answer> CODEC = new Codec<>() {
@@ -69,12 +69,12 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
         };
     }
 
-    /** All that a machine knows. */
+    /** The whole state of the state machine. */
     record State(List<Command> commands, long digest) {
         static final State NONE = new State(List.of(), 0);
     }
 
-    /** One that was carried out, and where it stood. */
+    /** An applied command and its log index. */
     record Command(long index, ByteBuffer payload) {}
 
     static byte[] query(int key) {
@@ -85,7 +85,7 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
         return payload.value() % REFUSED == 0;
     }
 
-    /** Whether the machine can't carry it out: somebody has to have it skipped. */
+    /** Returns whether the state machine throws on this payload, so that the command must be skipped. */
     static boolean isTooMuch(Payload payload) {
         return payload.value() % TOO_MUCH == 0;
     }
@@ -94,10 +94,10 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
     public Answer apply(CommandContext context, byte[] command) {
         Payload payload = Payload.decode(command);
         if (isRefused(payload)) {
-            throw new CommandRejectedException("The value " + payload.value() + " is refused.");
+            throw new CommandRejectedException("The value " + payload.value() + " is rejected.");
         }
         if (isTooMuch(payload)) {
-            throw new IllegalStateException("The value " + payload.value() + " is too much.");
+            throw new IllegalStateException("The value " + payload.value() + " triggers a simulated failure.");
         }
         commands.add(new Command(context.index(), ByteBuffer.wrap(command.clone())));
         digest = 31 * digest + context.random().nextLong() + context.timeMs();

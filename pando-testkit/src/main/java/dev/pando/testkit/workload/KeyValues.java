@@ -17,23 +17,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * What a machine makes of the log: a map, built anew from the member's snapshot on, or the first entry, whenever its process
- * starts. It uses what any program would: the publisher of the log, the synchroniser, and compaction.
+ * An application that builds a map from the log. At each process start it rebuilds the map from the member's snapshot
+ * or from the first entry. It uses the same APIs as any application: the log's publisher, the synchroniser and
+ * compaction.
  */
 final class KeyValues {
     private final Member member;
 
-    /** By key. */
+    /** The latest value of each key. */
     private final Map<Integer, Long> values = new HashMap<>();
 
     private final Dice dice;
     private final int compactEvery;
     private final EntryList list;
 
-    /** The log is compacted when this entry comes; 0 for never. */
+    /** The index at which to compact the log next, or 0 for never. */
     private long compactAt;
 
-    /** @param compactEvery so many entries, more or less; 0 for never */
+    /**
+     * Starts consuming the member's log.
+     *
+     * @param compactEvery the approximate number of entries between compactions; 0 for never
+     */
     KeyValues(Member member, Executor executor, Dice dice, int compactEvery, Reached reached) {
         this.member = member;
         this.dice = dice;
@@ -79,7 +84,7 @@ final class KeyValues {
         member.sync().ack(entry.index());
     }
 
-    /** {@link Operation#ABSENT} if there is none. */
+    /** Returns the key's value, or {@link Operation#ABSENT}. */
     long value(int key) {
         return values.getOrDefault(key, Operation.ABSENT);
     }
@@ -88,7 +93,7 @@ final class KeyValues {
         return list.entries();
     }
 
-    /** The writes in a log. */
+    /** Returns the writes in a log. */
     static List<CommittedWrite> writes(List<LogEntry> log) {
         List<CommittedWrite> writes = new ArrayList<>();
         for (LogEntry entry : log) {

@@ -7,45 +7,49 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Who uses the cluster while it is tried, and what must be true of what they saw. */
+/** The workload of a run, and the checks on what its clients observed. */
 public interface Load {
-    /** A member runs: its machine's program begins. */
+    /** Called when a member has started. Starts the application on its machine. */
     void memberStarted(Machine machine, LocalMember member, Executor executor);
 
-    /** A member's process is gone, and its program with it. */
+    /** Called when a member's process has ended, and the application with it. */
     void memberEnded(Machine machine);
 
-    /** A member has stopped by itself, and its program with it; its process is still there, and callers must hear of it. */
+    /**
+     * Called when a member and its application have stopped while the process runs on. Pending callers must be
+     * notified.
+     */
     void memberStopped(Machine machine);
 
-    /** Clients begin. */
+    /** Starts the clients. */
     void begin(List<String> addresses);
 
-    /** Clients begin nothing more. */
+    /** Stops the clients from starting new operations. */
     void stop();
 
-    /** Operations that have not ended, but for those that were asked of a member whose process is gone. */
+    /** Returns the number of pending operations, excluding those on a member whose process has ended. */
     int open();
 
-    /** Operations that have ended, with an outcome that is known. */
+    /** Returns the number of operations that ended with a known outcome. */
     long completed();
 
-    /** Whether a machine's program was given everything up to an index, and no more. */
+    /** Returns whether a machine's application has received exactly the entries up to an index. */
     boolean isAt(Machine machine, long index);
 
     /**
-     * All is over: throws a {@link dev.pando.testkit.Violation}, perhaps a moment later, if a machine's program was not given
-     * exactly what is committed.
+     * At the end of the run, checks that a machine's application received exactly the committed entries. A
+     * {@link dev.pando.testkit.Violation} may be thrown now or reported shortly afterwards.
      */
     void checkIsSame(Machine machine, List<LogEntry> committed);
 
-    /** Uses each of these members, and every client, for whoever wants to know whether they work: all must succeed. */
+    /** Starts an operation on each of these members and on every client, as a liveness check. All must succeed. */
     List<CompletableFuture<?>> probes(List<Machine> machines);
 
     /**
-     * All is over: throws a {@link dev.pando.testkit.Violation} if what clients or programs saw can't be.
+     * At the end of the run, throws a {@link dev.pando.testkit.Violation} if clients or applications observed something
+     * impossible.
      *
-     * @param committed the log
+     * @param committed the committed log
      */
     void judge(List<LogEntry> committed);
 }

@@ -25,12 +25,12 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The log belongs to machines, which the library compacts. */
+/** A store in which state machines consume the log and the library compacts it. */
 final class MachinesOnLog implements Store {
-    /** More or less what a command takes in the log. */
+    /** The approximate size of a command in the log. */
     private static final int COMMAND_BYTES = 200;
 
-    /** How often somebody looks whether machines are halted. */
+    /** The interval between checks for halted state machines. */
     private static final long LOOK_NANOS = 300_000_000;
 
     private final World world;
@@ -40,13 +40,17 @@ final class MachinesOnLog implements Store {
     private final LongUnaryOperator termAt;
     private final Consumer<Violation> onViolation;
 
-    /** Machines that have not said yet what they hold. */
+    /** The number of state machines that have not yet returned their state. */
     private int unanswered;
 
-    /** What the machines hold, as the first one said that was asked; they must all say the same. */
+    /** The first state returned. All state machines must return the same. */
     private KeyValueMachine.@Nullable State state;
 
-    /** @param termAt of a committed entry */
+    /**
+     * Creates the store.
+     *
+     * @param termAt returns the term of a committed entry
+     */
     MachinesOnLog(
             World world,
             Plan.Workload plan,
@@ -61,7 +65,7 @@ final class MachinesOnLog implements Store {
         this.onViolation = onViolation;
     }
 
-    /** What the members run with. */
+    /** Returns the member options with the state machine and the compaction policy. */
     static RaftOptions options(RaftOptions options, Plan.Workload plan) {
         int every = plan.compactEvery();
         return options.machine(KeyValueMachine.TYPE, () -> new KeyValueMachine(plan.machinesGiveViews()))
@@ -69,13 +73,17 @@ final class MachinesOnLog implements Store {
                         every == 0 ? CompactionPolicy.never() : CompactionPolicy.bySize((long) every * COMMAND_BYTES));
     }
 
-    /** Somebody looks after the member's machines, and has them skip what they can't carry out. */
+    /** Acts as an operator that watches the state machines and skips any command that they cannot apply. */
     @Override
     public void started(Machine machine, LocalMember member, Executor executor) {
         lookAfter(machine, member, CompletableFuture.completedFuture(null));
     }
 
-    /** @param before what was last done */
+    /**
+     * Schedules the next check.
+     *
+     * @param before the previous skip request
+     */
     private void lookAfter(Machine machine, LocalMember member, CompletableFuture<?> before) {
         world.time().schedule(LOOK_NANOS, () -> {
             if (machine.member() != member) {
@@ -165,14 +173,15 @@ final class MachinesOnLog implements Store {
         }
         if (!found.commands().equals(expected)) {
             onViolation.accept(new Violation(
-                    "SameState", machine + " has carried out other commands than those that are committed"));
+                    "SameState", machine + " applied commands that differ from the committed ones"));
         }
         KeyValueMachine.State first = state;
         if (first == null) {
             state = found;
         } else if (!first.equals(found)) {
             onViolation.accept(
-                    new Violation("SameState", machine + " got other times or random numbers than another one"));
+                    new Violation("SameState", machine
+                            + " saw different times or random numbers than another member"));
         }
     }
 
@@ -187,7 +196,7 @@ final class MachinesOnLog implements Store {
     @Override
     public List<CommittedWrite> writes(List<LogEntry> committed) {
         if (unanswered > 0) {
-            throw new Violation("SameState", unanswered + " machines do not say what they hold");
+            throw new Violation("SameState", unanswered + " state machines did not return their state");
         }
         return KeyValues.writes(
                 committed.stream().filter(MachinesOnLog::tookEffect).toList());

@@ -3,7 +3,7 @@ package dev.pando.testkit.workload;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A write as it stands in the log: a key, a value that no other write has, and padding that says whether it is whole. */
+/** The log payload of a write: a key, a unique value, and padding that detects corruption. */
 record Payload(int key, long value) {
     static final int MIN_BYTES = Integer.BYTES + Long.BYTES;
 
@@ -19,7 +19,7 @@ record Payload(int key, long value) {
         Payload payload = new Payload(buffer.getInt(), buffer.getLong());
         while (buffer.hasRemaining()) {
             if (buffer.get() != (byte) payload.value) {
-                throw new IllegalArgumentException("The payload of " + payload + " is damaged.");
+                throw new IllegalArgumentException("The payload of " + payload + " is corrupt.");
             }
         }
         return payload;

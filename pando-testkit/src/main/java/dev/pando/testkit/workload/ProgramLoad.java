@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** A program of a user's on every machine, and clients that append what it is for. */
+/** A workload that runs the user's application on every machine, with clients that append its payloads. */
 public final class ProgramLoad<P> implements Load {
     private final World world;
     private final Cluster cluster;
@@ -95,7 +95,7 @@ public final class ProgramLoad<P> implements Load {
         return append;
     }
 
-    /** What was asked of a process that is gone never ends. */
+    /** Cancels the append if its process ends, because it would otherwise never complete. */
     private void forgetWithProcess(Machine machine, int process, CompletableFuture<Appended> append) {
         world.time().schedule(1_000_000_000, () -> {
             if (append.isDone()) {
@@ -156,7 +156,8 @@ public final class ProgramLoad<P> implements Load {
                     && ByteBuffer.wrap(log.get((int) where.index() - 1).payload())
                             .equals(append.payload());
             if (!isThere) {
-                throw new Violation("acknowledged writes", "what was acknowledged at " + where + " is not in the log");
+                throw new Violation("acknowledged writes", "the append acknowledged at " + where
+                        + " is not in the log");
             }
         }
         try {

@@ -16,13 +16,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The machines' programs listen to the log, and compact it. */
+/** A store in which an application on each machine listens to the log and compacts it. */
 final class ProgramsOnLog implements Store {
     private final World world;
     private final Plan.Workload plan;
     private final Reached reached;
 
-    /** What the machines make of the log; the process's own. */
+    /** The application in each machine's current process. */
     private final Map<Machine, KeyValues> programs = new LinkedHashMap<>();
 
     ProgramsOnLog(World world, Plan.Workload plan, Reached reached) {
@@ -53,7 +53,7 @@ final class ProgramsOnLog implements Store {
         return member.log().appendAsync(payload);
     }
 
-    /** A barrier, then everything up to it applied here, then the machine's own map. */
+    /** Takes a read barrier, waits until it is applied locally, and then reads the machine's own map. */
     @Override
     public CompletableFuture<Long> read(Machine machine, LocalMember member, int key) {
         KeyValues program = Objects.requireNonNull(programs.get(machine));
@@ -75,7 +75,8 @@ final class ProgramsOnLog implements Store {
 
     @Override
     public CompletableFuture<Long> read(ThreadlessClient client, int key) {
-        throw new UnsupportedOperationException("What programs make of the log is their own.");
+        throw new UnsupportedOperationException(
+                "Remote clients cannot read the state that an application builds from the raw log.");
     }
 
     @Override

@@ -10,34 +10,34 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Keys and values that clients write and read through members, and what the machines make of the log for that. */
+/** The replicated key-value store that clients read and write, built from the log on each machine. */
 interface Store {
     void started(Machine machine, LocalMember member, Executor executor);
 
-    /** The member's process is gone, or it has stopped by itself. */
+    /** Called when the member has stopped or its process has ended. */
     void ended(Machine machine);
 
     /** Writes a {@link Payload}. */
     CompletableFuture<Appended> write(LocalMember member, byte[] payload);
 
-    /** Reads a key, linearizably; {@link dev.pando.testkit.oracle.Operation#ABSENT} if it was never written. */
+    /** Reads a key linearizably. Yields {@link dev.pando.testkit.oracle.Operation#ABSENT} if it was never written. */
     CompletableFuture<Long> read(Machine machine, LocalMember member, int key);
 
-    /** Writes a {@link Payload} through a program that is no member. */
+    /** Writes a {@link Payload} through a remote client. */
     CompletableFuture<Appended> write(ThreadlessClient client, byte[] payload);
 
-    /** Whether a program that is no member can read. */
+    /** Returns whether remote clients can read. */
     boolean areReadRemotely();
 
-    /** Reads a key through a program that is no member, linearizably. */
+    /** Reads a key linearizably through a remote client. */
     CompletableFuture<Long> read(ThreadlessClient client, int key);
 
-    /** Whether a machine has made everything of the log up to an index, and no more. */
+    /** Returns whether a machine has applied the log up to exactly this index. */
     boolean isAt(Machine machine, long index);
 
-    /** Throws a {@link dev.pando.testkit.Violation} if a machine was not given exactly what is committed. */
+    /** Throws a {@link dev.pando.testkit.Violation} unless the machine received exactly the committed entries. */
     void checkIsSame(Machine machine, List<LogEntry> committed);
 
-    /** The writes that took effect. */
+    /** Returns the writes that took effect. */
     List<CommittedWrite> writes(List<LogEntry> committed);
 }

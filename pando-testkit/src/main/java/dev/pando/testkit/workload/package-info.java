@@ -1,4 +1,4 @@
-/** What clients do, and what the machines' programs make of the log. */
+/** The simulated clients, and the applications and state machines that consume the log. */
 @NullMarked
 package dev.pando.testkit.workload;
 

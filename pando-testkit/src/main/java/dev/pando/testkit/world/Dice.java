@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * SplitMix64. Unlike the JDK's generators it promises the same numbers on every version of Java, which a seed has to
- * mean the same on.
+ * A SplitMix64 random source. Unlike the JDK's generators, it guarantees the same sequence on every Java version, so
+ * that seeds stay reproducible.
  */
 public final class Dice implements RandomGenerator {
     private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
@@ -16,7 +16,10 @@ public final class Dice implements RandomGenerator {
         state = seed;
     }
 
-    /** Dice of their own for each purpose, so that more throws for one don't change those for another. */
+    /**
+     * Returns an independent source for one purpose, so that consuming numbers for one purpose does not affect another.
+     * The purpose string is part of the seed: changing it changes every run.
+     */
     public static Dice forPurpose(long seed, String purpose) {
         long mixed = mix(seed);
         for (int i = 0; i < purpose.length(); i++) {
@@ -25,7 +28,7 @@ public final class Dice implements RandomGenerator {
         return new Dice(mixed);
     }
 
-    /** Other dice, that go on by themselves. */
+    /** Returns a new, independent source that is seeded from this one. */
     public Dice split() {
         return new Dice(nextLong());
     }
@@ -36,7 +39,7 @@ public final class Dice implements RandomGenerator {
         return mix(state);
     }
 
-    /** A number's bits, thoroughly mixed. */
+    /** Mixes the bits of a number (the SplitMix64 finalizer). */
     public static long mix(long number) {
         long z = number;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
@@ -47,7 +50,7 @@ public final class Dice implements RandomGenerator {
     @Override
     public long nextLong(long bound) {
         if (bound <= 0) {
-            throw new IllegalArgumentException("Nothing is from 0 to below " + bound + ".");
+            throw new IllegalArgumentException("The bound must be positive, but was " + bound + ".");
         }
         return Long.remainderUnsigned(nextLong(), bound);
     }
@@ -82,17 +85,17 @@ public final class Dice implements RandomGenerator {
         return (nextLong() >>> 11) * 0x1.0p-53;
     }
 
-    /** Whether something comes about that does so in {@code perMille} of 1,000 cases. */
+    /** Returns true with a probability of {@code perMille} in 1,000. */
     public boolean happens(int perMille) {
         return nextInt(1_000) < perMille;
     }
 
-    /** One of these. */
+    /** Returns a random element. */
     public <T> T oneOf(List<T> these) {
         return these.get(nextInt(these.size()));
     }
 
-    /** From {@code shortest} to {@code longest}, the short ones more often. */
+    /** Returns a number from {@code shortest} to {@code longest}, biased towards small values. */
     public long skewed(long shortest, long longest) {
         double luck = nextDouble();
         return shortest + (long) ((longest - shortest) * luck * luck);

@@ -22,8 +22,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine with a disk and a clock of its own, on which a process runs now and then: a member, or a client. What
- * happens to it from outside is asked for here; what it does by itself it tells its {@link Owner}.
+ * A simulated host with its own disk and clock, which runs at most one process at a time: a member or a client. Faults
+ * are injected through its methods, and it reports its own events to its {@link Owner}.
  */
 public final class Machine {
     private static final int FIRST_PORT = 10240;
@@ -39,7 +39,7 @@ public final class Machine {
     private final Pace pace;
     private final Pace diskPace;
 
-    /** The disk's, for snapshots: other files than the log's, whose requests may overtake. */
+    /** The disk latency for snapshots. They use different files from the log, so their requests can overtake it. */
     private final Pace snapshotPace;
 
     private int port = FIRST_PORT;
@@ -50,32 +50,35 @@ public final class Machine {
     private @Nullable SimulatedProcess process;
     private @Nullable LocalMember member;
 
-    /** The process that has a log mended, or did so last. */
+    /** The process that is repairing the log, or that last did so. */
     private @Nullable SimulatedProcess mending;
 
-    /** Completes when the member that runs is what it was started for. */
+    /** Completes when the running member has finished joining or resuming. */
     private CompletableFuture<Void> ready = new CompletableFuture<>();
 
-    /** Who hears what becomes of a machine's process. */
+    /** Receives the lifecycle events of a machine's process. */
     public interface Owner {
-        /** Sees what the rules of the member do that is about to start. */
+        /** Returns the observer for the Raft core of the member that is about to start. */
         default CoreObserver witness(Machine machine) {
             return CoreObserver.NONE;
         }
 
-        /** A member runs. Its programs begin here; they run on {@code executor}, and end with the process. */
+        /**
+         * Called when a member has started. Start its applications here; they run on {@code executor} and end with the
+         * process.
+         */
         default void started(Machine machine, LocalMember member, Executor executor) {}
 
-        /** The process has ended from one moment to the next. */
+        /** Called when the process has ended abruptly. */
         default void ended(Machine machine) {}
 
-        /** The member won't become what it was started for: it was refused. It may run on. */
+        /** Called when the member was rejected and will not become ready. It may keep running. */
         default void notReady(Machine machine, @Nullable Throwable cause) {}
 
-        /** The member has stopped by itself, or was closed; null for a wish of its owner. */
+        /** Called when the member has stopped or was closed. The cause is null if its owner requested the stop. */
         default void stopped(Machine machine, @Nullable Throwable cause) {}
 
-        /** A task of the machine's own programs has failed. */
+        /** Called when a task in the machine's process has thrown an exception. */
         default void broke(Machine machine, Throwable failure) {}
     }
 
@@ -92,7 +95,7 @@ public final class Machine {
         snapshotPace = new Pace(world.time(), world.dice("snapshots " + number), DISK_NANOS);
     }
 
-    /** From 0, in the order in which machines were made. */
+    /** Returns the machine's zero-based number, in creation order. */
     public int number() {
         return number;
     }
@@ -101,17 +104,17 @@ public final class Machine {
         return host;
     }
 
-    /** Where its member is reached. */
+    /** Returns the address of the machine's member. */
     public String address() {
         return host + ":" + port;
     }
 
-    /** From its next start on its member runs with options of its own. */
+    /** Customizes the member's options, from its next start. */
     public void tune(UnaryOperator<RaftOptions> change) {
         tuning = change;
     }
 
-    /** From its next start on its process has so much memory. */
+    /** Sets the process's heap size, from its next start. */
     void setHeapBytes(long bytes) {
         heapBytes = bytes;
     }
@@ -120,20 +123,20 @@ public final class Machine {
         return heapBytes;
     }
 
-    /** From its next start on its process is of a version that knows the protocol levels up to this one. */
+    /** Sets the highest protocol level that the process supports, from its next start. */
     public void setHighestLevel(int level) {
         highestLevel = level;
     }
 
-    /** The highest protocol level that its process knows, or its next one if none runs. */
+    /** Returns the highest protocol level of the running process, or of the next one if none is running. */
     public int highestLevel() {
         return process == null ? highestLevel : process.highestLevel();
     }
 
-    /** From now on members are reached at another address. For a machine on which none runs. */
+    /** Changes the machine's address. No process may be running. */
     public void move() {
         if (process != null) {
-            throw new IllegalStateException("A process runs on " + host + ".");
+            throw new IllegalStateException("Cannot move " + host + " while a process is running on it.");
         }
         port++;
     }
@@ -162,27 +165,27 @@ public final class Machine {
         return snapshotPace;
     }
 
-    /** Whether a process runs, be its member at work or stopped. */
+    /** Returns whether a process is running, even if its member has stopped. */
     public boolean isUp() {
         return process != null;
     }
 
-    /** The member that runs here, null if none does. */
+    /** Returns the running member, or null. */
     public @Nullable LocalMember member() {
         return member;
     }
 
-    /** Whether the process that runs has the log of its member mended, which is started afterwards. */
+    /** Returns whether the running process is repairing the log, after which the member is started. */
     public boolean isMending() {
         return process != null && process == mending;
     }
 
-    /** Whether the member that runs is what it was started for: it is a voter, or resumed. */
+    /** Returns whether the running member has finished joining or resuming. */
     public boolean isReady() {
         return member != null && ready.isDone() && !ready.isCompletedExceptionally();
     }
 
-    /** How many processes have run here. */
+    /** Returns the number of processes started on this machine. */
     public int processes() {
         return processes;
     }
@@ -190,8 +193,9 @@ public final class Machine {
     /**
      * Starts a member.
      *
-     * @param admission whom it asks to be let in, and as what, where it has not got in before
-     * @return null if it runs, or why it does not; also null where the disk died in the middle, and the process with it
+     * @param admission the addresses and the role to join with, if the member has not joined before
+     * @return the exception that prevented the start, or null if the member runs or if the disk died during startup and
+     *     crashed the process
      */
     public @Nullable RaftException start(MemberBootstrap.Intent intent, Admission admission) {
         SimulatedProcess begun = begin(owner.witness(this));
@@ -238,16 +242,18 @@ public final class Machine {
         return tuning.apply(admission.isReplica() ? options.readReplica() : options);
     }
 
-    /** Starts a member as most are: as a voter, in nobody's place. */
+    /** Starts a member as an ordinary voter that replaces no other member. */
     public @Nullable RaftException start(MemberBootstrap.Intent intent, List<String> via) {
         return start(intent, new Admission(via, false, null));
     }
 
     /**
-     * Has the log of its member, which did not start because of it, put together again by others. The process ends with that.
+     * Starts a process that repairs, from other members, the corrupt log that prevented startup. The process ends when
+     * the repair does.
      *
-     * @param via where others may be
-     * @param then hears of the end, unless the process came to another one: null if the member can be started
+     * @param via the addresses of other members
+     * @param then called with the failure, or with null if the member can now start; not called if the process ends for
+     *     another reason
      */
     public void mend(List<String> via, Consumer<@Nullable Throwable> then) {
         SimulatedProcess begun = begin(CoreObserver.NONE);
@@ -272,14 +278,14 @@ public final class Machine {
                 }));
     }
 
-    /** Starts a client's process: a loop and a transport for it. */
+    /** Starts a client process with its own event loop and transport. */
     public void startClient(ClientStart client) {
         SimulatedProcess begun = begin(CoreObserver.NONE);
         Consumer<Throwable> onFailure = failure -> owner.broke(this, failure);
         client.start(new SimulatedClientLoop(begun.loop(pace, onFailure)), begun.transport());
     }
 
-    /** What a client begins with. */
+    /** Receives the resources of a new client process. */
     @FunctionalInterface
     public interface ClientStart {
         void start(ClientLoop loop, Transport transport);
@@ -287,7 +293,7 @@ public final class Machine {
 
     private SimulatedProcess begin(CoreObserver witness) {
         if (process != null) {
-            throw new IllegalStateException("A process runs on " + host + " already.");
+            throw new IllegalStateException("A process is already running on " + host + ".");
         }
         processes++;
         SimulatedProcess begun = new SimulatedProcess(
@@ -296,7 +302,7 @@ public final class Machine {
         return begun;
     }
 
-    /** The power goes off. What was not synced is kept, lost or torn. */
+    /** Simulates a power failure. Data that was not fsynced is kept, lost or torn. */
     public void crash() {
         if (process != null) {
             disk.crash(world.dice("crash " + number + " " + processes).nextLong());
@@ -304,7 +310,7 @@ public final class Machine {
         }
     }
 
-    /** The process ends; the machine goes on. */
+    /** Kills the process while the machine keeps running. */
     public void kill() {
         if (process != null) {
             disk.kill();
@@ -325,62 +331,62 @@ public final class Machine {
         owner.ended(this);
     }
 
-    /** A disk that was told to die in the middle of something takes its machine along. */
+    /** Crashes the machine if its disk has died in the middle of an operation, as a fault arranged. */
     void endIfDiskIsDead() {
         if (process != null && disk.isDead()) {
             crash();
         }
     }
 
-    /** It does nothing for a while; its clock goes on, and its disk finishes what it has begun. */
+    /** Pauses the machine. Its clock keeps running, and its disk completes the operations already started. */
     public void pauseFor(long nanos) {
         pace.standFor(nanos);
         stallDiskFor(nanos);
     }
 
-    /** Whether its processor stands still. */
+    /** Returns whether the CPU is paused. */
     public boolean isStanding() {
         return pace.isStanding();
     }
 
-    /** Its processor takes so many times as long as usual. */
+    /** Slows the CPU by a factor. */
     public void slowBy(int factor) {
         pace.slowBy(factor);
     }
 
-    /** Its disk takes so many times as long as usual. */
+    /** Slows the disk by a factor. */
     public void slowDiskBy(int factor) {
         diskPace.slowBy(factor);
         snapshotPace.slowBy(factor);
     }
 
-    /** Its disk finishes nothing for a while. */
+    /** Stalls all disk operations for the given time. */
     public void stallDiskFor(long nanos) {
         stallLogFor(nanos);
         stallSnapshotsFor(nanos);
     }
 
-    /** Its disk finishes nothing of the log for a while; snapshots go on. */
+    /** Stalls log I/O for the given time, while snapshot I/O continues. */
     public void stallLogFor(long nanos) {
         diskPace.standFor(nanos);
     }
 
-    /** Its disk finishes nothing of snapshots for a while; the log goes on. */
+    /** Stalls snapshot I/O for the given time, while log I/O continues. */
     public void stallSnapshotsFor(long nanos) {
         snapshotPace.standFor(nanos);
     }
 
-    /** Its clock is so many times as fast as virtual time. */
+    /** Sets the clock's rate relative to virtual time. */
     public void runClockAt(double rate) {
         clock.runAt(rate);
     }
 
-    /** Its clock leaps ahead. */
+    /** Makes the clock jump forward. */
     public void leapClock(long nanos) {
         clock.leap(nanos);
     }
 
-    /** Processor, disk and clock work as they usually do. */
+    /** Restores the normal speed of the CPU, the disk and the clock. */
     public void recover() {
         pace.recover();
         diskPace.recover();
@@ -388,7 +394,7 @@ public final class Machine {
         clock.runAt(1);
     }
 
-    /** Tasks that wait on its loops. */
+    /** Returns the number of tasks queued on the machine's event loops. */
     public int backlog() {
         return process == null ? 0 : process.backlog();
     }

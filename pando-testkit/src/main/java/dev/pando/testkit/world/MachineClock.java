@@ -5,11 +5,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A machine's monotonic clock: it may be faster or slower than virtual time, and leap ahead. It never goes back. */
+/** A machine's monotonic clock. It can drift from virtual time and jump forward, but never goes back. */
 final class MachineClock {
     private final ManualScheduler scheduler;
 
-    /** Local time is {@code baseLocalNanos} at {@code baseNanos}, and passes at {@code rate} since. */
+    /** Local time is {@code baseLocalNanos} at virtual time {@code baseNanos}, and advances at {@code rate}. */
     private long baseNanos;
 
     private long baseLocalNanos;
@@ -32,14 +32,14 @@ final class MachineClock {
         return alarm;
     }
 
-    /** From now on it is so many times as fast as virtual time. */
+    /** Sets the clock's rate relative to virtual time. */
     void runAt(double newRate) {
         rebase(0);
         rate = newRate;
         List.copyOf(alarms).forEach(Alarm::set);
     }
 
-    /** All alarms within the leap go off now. */
+    /** Jumps forward. All alarms that are skipped over fire now. */
     void leap(long localNanos) {
         rebase(localNanos);
         List.copyOf(alarms).forEach(Alarm::set);
@@ -50,12 +50,12 @@ final class MachineClock {
         baseNanos = scheduler.nowNanos();
     }
 
-    /** Something to be done at a local time. */
+    /** A task scheduled for a local time. */
     final class Alarm {
         private final long dueLocalNanos;
         private final Runnable task;
 
-        /** Counts how often it was set: earlier settings go off in vain. */
+        /** Counts reschedulings, so that earlier schedules are ignored when they fire. */
         private int setting;
 
         private Alarm(long dueLocalNanos, Runnable task) {

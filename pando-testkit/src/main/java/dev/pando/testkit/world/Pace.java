@@ -2,7 +2,7 @@ package dev.pando.testkit.world;
 
 import dev.pando.transport.testing.ManualScheduler;
 
-/** How promptly something of a machine works: its processor, or its disk. Both may be slow, or stand still for a while. */
+/** Models the latency of a machine's CPU or disk, either of which can be slowed down or stalled. */
 final class Pace {
     private final ManualScheduler scheduler;
     private final Dice dice;
@@ -10,14 +10,18 @@ final class Pace {
     private int slowness = 1;
     private long standsUntilNanos;
 
-    /** @param usualNanos the longest that it usually takes */
+    /**
+     * Creates the model.
+     *
+     * @param usualNanos the maximum latency without faults
+     */
     Pace(ManualScheduler scheduler, Dice dice, long usualNanos) {
         this.scheduler = scheduler;
         this.dice = dice;
         this.usualNanos = usualNanos;
     }
 
-    /** How long it takes until something that is asked for now is done. */
+    /** Returns a random delay until an operation requested now completes. */
     long delayNanos() {
         long standing = Math.max(0, standsUntilNanos - scheduler.nowNanos());
         return standing + dice.nextLong(usualNanos * slowness) + 1;
@@ -35,7 +39,7 @@ final class Pace {
         standsUntilNanos = Math.max(standsUntilNanos, scheduler.nowNanos() + nanos);
     }
 
-    /** Neither slow nor standing still. */
+    /** Ends any slowdown or stall. */
     void recover() {
         slowness = 1;
         standsUntilNanos = 0;

@@ -2,7 +2,7 @@ package dev.pando.testkit.world;
 
 import dev.pando.client.connection.ClientLoop;
 
-/** A simulated loop, as clients know loops. */
+/** Adapts a {@link SimulatedLoop} to the client's event loop interface. */
 final class SimulatedClientLoop implements ClientLoop {
     private final SimulatedLoop loop;
 

@@ -5,17 +5,14 @@ import dev.pando.transport.testing.ManualScheduler;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/**
- * A loop on virtual time: its tasks begin after a delay drawn for each run of them, and what came together runs
- * together.
- */
+/** An event loop on virtual time. After a random delay, it runs all queued tasks as one batch. */
 final class SimulatedLoop implements EventLoop {
     private final ManualScheduler scheduler;
     private final MachineClock clock;
     private final Pace pace;
     private final Consumer<Throwable> onFailure;
 
-    /** Called after each task: what a task did may have ended the process. */
+    /** Called after each task, because the task may have ended the process. */
     private final Runnable afterEach;
 
     private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
@@ -58,7 +55,7 @@ final class SimulatedLoop implements EventLoop {
         execute(task);
     }
 
-    /** Tasks that wait. */
+    /** Returns the number of queued tasks. */
     int length() {
         return queue.size();
     }

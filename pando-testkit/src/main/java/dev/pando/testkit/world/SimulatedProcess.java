@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One process on a machine, from a start to its end: all that a member touches. */
+/**
+ * One simulated process, from start to end. It provides a member's whole environment: loops, disk, network and random
+ * numbers.
+ */
 final class SimulatedProcess implements Environment {
     private final World world;
     private final Machine machine;
@@ -19,7 +22,7 @@ final class SimulatedProcess implements Environment {
     private final CoreObserver witness;
     private final int highestLevel;
 
-    /** How the names of those loops end that a slow disk makes slow. */
+    /** The name suffixes of the event loops that a slow disk affects. */
     private static final List<String> DISK_LOOPS = List.of("-writer", "-reader", "-filler", "-snapshots");
 
     private final MemoryTransport transport;
@@ -36,11 +39,11 @@ final class SimulatedProcess implements Environment {
 
     @Override
     public EventLoop loop(String name, Consumer<Throwable> onFailure) {
-        boolean isMachines = name.endsWith("-machines"); // which write snapshots between commands
+        boolean isMachines = name.endsWith("-machines"); // state machines write snapshots between commands
         boolean waitsForDisk = DISK_LOOPS.stream().anyMatch(name::endsWith) || (isMachines && dice.nextBoolean());
         Pace ofDisk = name.endsWith("-snapshots") || isMachines ? machine.snapshotPace() : machine.diskPace();
         Consumer<Throwable> heard = failure -> {
-            machine.owner().broke(machine, failure); // whatever else comes of it
+            machine.owner().broke(machine, failure); // reported however the member handles it
             onFailure.accept(failure);
         };
         return waitsForDisk || isMachines
@@ -48,7 +51,7 @@ final class SimulatedProcess implements Environment {
                 : loop(machine.pace(), heard);
     }
 
-    /** A loop that ends with the process. */
+    /** Creates an event loop that ends with the process. */
     SimulatedLoop loop(Pace pace, Consumer<Throwable> onFailure) {
         return loop(pace, onFailure, () -> {});
     }
@@ -105,12 +108,12 @@ final class SimulatedProcess implements Environment {
         transport.close();
     }
 
-    /** Tasks that wait on its loops. */
+    /** Returns the number of tasks queued on the process's event loops. */
     int backlog() {
         return loops.stream().mapToInt(SimulatedLoop::length).sum();
     }
 
-    /** It does nothing more, and closes nothing. */
+    /** Ends the process abruptly, without any cleanup by its member. */
     void end() {
         loops.forEach(SimulatedLoop::close);
         transport.crash();

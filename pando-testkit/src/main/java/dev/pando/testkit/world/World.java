@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Machines, the network between them, and the time that passes on all of them: everything decided by one seed. */
+/** The simulated environment: machines, the network between them and virtual time, all determined by one seed. */
 public final class World {
     private final long seed;
     private final ManualScheduler time = new ManualScheduler();
@@ -22,9 +22,11 @@ public final class World {
     private int unfilledFrom = LogOptions.UNFILLED_FROM;
 
     /**
-     * @param memberOptions of every member, but for the data directory
-     * @param bounds that every member's rules go by
-     * @param network how the network behaves where nothing is wrong
+     * Creates a world without machines.
+     *
+     * @param memberOptions the options of every member, except for the data directory
+     * @param bounds the limits of every member's Raft core
+     * @param network the network's behaviour without faults
      */
     public World(long seed, RaftOptions memberOptions, CoreOptions bounds, MemoryOptions network) {
         this.seed = seed;
@@ -33,12 +35,12 @@ public final class World {
         this.network = new MemoryNetwork(time, dice("network"), network);
     }
 
-    /** With the defaults, but for segments that are small, so that there are several. */
+    /** Creates a world with default options, except for small segments, so that logs span several. */
     public World(long seed) {
         this(seed, Raft.options().segmentBytes(64 << 10), CoreOptions.DEFAULT, MemoryOptions.defaults());
     }
 
-    /** A new machine, on which nothing runs yet. */
+    /** Adds a machine with no running process. */
     public Machine machine(Machine.Owner owner) {
         int number = machines.size();
         Machine machine = new Machine(this, number, "127.0.0." + (number + 1), owner);
@@ -62,7 +64,10 @@ public final class World {
         return network;
     }
 
-    /** From so many bytes a sync on members don't fill their logs' files before; the default is so much that small logs are always filled. */
+    /**
+     * Sets the fsync size in bytes from which members stop zero-filling new log files. With the default, small logs are
+     * always zero-filled.
+     */
     public void setUnfilledFrom(int bytes) {
         unfilledFrom = bytes;
     }
@@ -79,7 +84,7 @@ public final class World {
         return memberOptions;
     }
 
-    /** Dice for one purpose; other purposes don't change what they show. */
+    /** Returns the random source for one purpose, which is independent of those for other purposes. */
     public Dice dice(String purpose) {
         return Dice.forPurpose(seed, purpose);
     }

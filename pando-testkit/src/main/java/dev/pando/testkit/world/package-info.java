@@ -1,4 +1,4 @@
-/** Machines, their clocks and disks, the network between them, and the virtual time that passes on all of them. */
+/** The simulated environment: machines with clocks and disks, the network between them, and virtual time. */
 @NullMarked
 package dev.pando.testkit.world;
 

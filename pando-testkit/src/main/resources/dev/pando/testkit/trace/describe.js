@@ -75,12 +75,12 @@ function messageFacts(model, i) {
   const facts = [`sent at ${formatExactTime(sent[i])}`];
   if (Number.isNaN(arrived[i])) {
     const early = sent[i] + 3 * usualDelay < model.end;
-    facts.push(early ? "never came" : "had not come when the run ended");
+    facts.push(early ? "never arrived" : "still in flight when the run ended");
   } else {
-    facts.push(`came at ${formatExactTime(arrived[i])}, after ${formatDuration(arrived[i] - sent[i])}`);
+    facts.push(`arrived at ${formatExactTime(arrived[i])}, after ${formatDuration(arrived[i] - sent[i])}`);
   }
   if (again[i]) {
-    facts.push("came once more: this is the repetition");
+    facts.push("duplicate delivery");
   }
   return facts;
 }

@@ -79,7 +79,7 @@ function showFound() {
   const number = state.matchNumber + 1;
   let text = "";
   if (!Number.isNaN(parseTime(query))) {
-    text = "Enter: go there";
+    text = "Enter: go to this time";
   } else if (query !== "") {
     text = count === 0 ? "nothing" : `${number > 0 ? `${number} of ` : ""}${count.toLocaleString("en")}`;
   }

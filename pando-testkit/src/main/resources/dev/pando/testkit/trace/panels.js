@@ -76,7 +76,7 @@ function fillRoles() {
   });
   const note = document.createElement("span");
   note.className = "note";
-  note.textContent = "Each term has a colour of its own.";
+  note.textContent = "Each term has its own colour.";
   document.getElementById("roles").replaceChildren(...samples, note);
 }
 

@@ -101,7 +101,7 @@ function paintEnds(frame) {
   veil(frame, frame.x(model.end), layout.width, model.violation ? "" : "the run ends here");
   veil(frame, layout.gutter, frame.x(0), "");
   if (model.leftOutBefore > 0) {
-    veil(frame, Math.max(layout.gutter, frame.x(0)), frame.x(model.leftOutBefore), "messages and marks are left out here");
+    veil(frame, Math.max(layout.gutter, frame.x(0)), frame.x(model.leftOutBefore), "messages and marks are omitted here");
   }
 }
 
