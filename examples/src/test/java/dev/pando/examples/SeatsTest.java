@@ -26,7 +26,7 @@ final class SeatsTest {
             assertThat(seats.submit("12A ann")).isEqualTo("ann");
             assertThatExceptionOfType(CommandRejectedException.class)
                     .isThrownBy(() -> seats.submit("12A bob"))
-                    .withMessage("12A is ann's.");
+                    .withMessage("12A is already reserved by ann.");
             try (Member second = options.dataDir(dir.resolve("two"))
                     .join(":0", List.of(member.self().address()))) {
                 assertThat(second.machine(Seats.TYPE).read("12A")).isEqualTo("ann");

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
  * least once.
  */
 public final class MailRoom implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration LEASE = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final ReplicatedQueue mails;
     private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor();
@@ -38,7 +38,7 @@ public final class MailRoom implements AutoCloseable {
      */
     public MailRoom(Member member, Consumer<String> sender) {
         mails = ReplicatedQueue.of(member, "mails");
-        worker.scheduleWithFixedDelay(() -> sendAll(sender), 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+        worker.scheduleWithFixedDelay(() -> sendAll(sender), 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Returns member options with the queue recipe registered. */
@@ -54,7 +54,7 @@ public final class MailRoom implements AutoCloseable {
     private void sendAll(Consumer<String> sender) {
         try {
             while (mails.size(Consistency.LOCAL) > 0) { // a local read is cheap, whereas take() needs a commit
-                Optional<QueueItem> mail = mails.take(PATIENCE.toMillis());
+                Optional<QueueItem> mail = mails.take(LEASE.toMillis());
                 if (mail.isEmpty()) {
                     return; // other workers hold the remaining mail
                 }

@@ -25,7 +25,7 @@ public interface ProgramUnderTest<P> {
     P start(Member member, Executor executor);
 
     /** Generates the next payload for a client to append through any member. */
-    byte[] payload(RandomGenerator dice);
+    byte[] payload(RandomGenerator random);
 
     /**
      * Verifies the final state, after all faults have been healed and every member has delivered the whole log. Throw

@@ -9,15 +9,15 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.LogOptions;
 import dev.pando.testkit.cluster.Cluster;
-import dev.pando.testkit.cluster.Standing;
+import dev.pando.testkit.cluster.MembershipStatus;
 import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
 import dev.pando.testkit.invariant.Invariants;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.plan.PlanDrawing;
-import dev.pando.testkit.situation.Reached;
+import dev.pando.testkit.plan.PlanGenerator;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situations;
 import dev.pando.testkit.trace.Trace;
 import dev.pando.testkit.workload.Clients;
@@ -68,10 +68,10 @@ final class Run implements Cluster.Host {
     private final ClusterHistory history;
     private final Cluster cluster;
     private final Load load;
-    private final Drawing drawing;
+    private final TraceReporter reporter;
     private final Faults faults;
     private final Fingerprint fingerprint;
-    private final Reached reached;
+    private final SituationCounter reached;
     private final LeaderCount leaders = new LeaderCount();
     private @Nullable Violation violation;
     private long lastScanNanos;
@@ -79,7 +79,7 @@ final class Run implements Cluster.Host {
     Run(SimulationOptions options, long seed, Trace trace, @Nullable ProgramUnderTest<?> test) {
         this.options = options;
         this.seed = seed;
-        plan = PlanDrawing.draw(options, seed);
+        plan = PlanGenerator.generate(options, seed);
         world = new World(
                 seed,
                 test == null ? Clients.memberOptions(memberOptions(plan), plan.workload()) : memberOptions(plan),
@@ -87,21 +87,21 @@ final class Run implements Cluster.Host {
                 MemoryOptions.defaults().withDelays(plan.minDelayNanos(), plan.maxDelayNanos()));
         world.setUnfilledFrom(world.dice("files of the log").oneOf(List.of(1, 1_000, LogOptions.UNFILLED_FROM)));
         history = new ClusterHistory(this::violated);
-        drawing = new Drawing(world, trace);
-        reached = new Reached(drawing::situation);
+        reporter = new TraceReporter(world, trace);
+        reached = new SituationCounter(reporter::situation);
         int preferred =
                 plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // without faults, only elections choose the leader
         cluster = new Cluster(world, preferred, plan.olderPerMille(), history, this, reached, this::violated);
         load = load(test);
-        faults = new Faults(world, cluster, history, drawing, plan.workload().readsByLease());
+        faults = new Faults(world, cluster, history, reporter, plan.workload().readsByLease());
         fingerprint = new Fingerprint(world);
         Invariants.of(history, world.time()::nowNanos, plan.electionTimeoutMs() / CoreOptions.DEFAULT.electionTicks())
                 .forEach(history::add);
-        Situations.spotters(history, reached, faults::isPartitioned).forEach(history::add);
+        Situations.detectors(history, reached, faults::isPartitioned).forEach(history::add);
         history.add(fingerprint);
         history.add(leaders);
         if (trace != Trace.NONE) {
-            history.add(drawing);
+            history.add(reporter);
         }
     }
 
@@ -142,9 +142,9 @@ final class Run implements Cluster.Host {
     SimulationResult run() {
         try {
             grow();
-            breakThings();
+            injectFaults();
             heal();
-            judge();
+            verify();
         } catch (Violation found) {
             violated(found);
         } catch (RuntimeException | StackOverflowError broken) {
@@ -152,7 +152,7 @@ final class Run implements Cluster.Host {
         }
         Violation found = violation;
         if (found != null) {
-            drawing.violated(found);
+            reporter.violated(found);
         }
         return result();
     }
@@ -176,15 +176,15 @@ final class Run implements Cluster.Host {
     // Phases of a run
 
     private void grow() {
-        cluster.found();
-        while (cluster.standings().size() < plan.members()) {
+        cluster.bootstrap();
+        while (cluster.memberships().size() < plan.members()) {
             await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to add its next member");
             cluster.join(false);
         }
         await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to reach its planned size");
     }
 
-    private void breakThings() {
+    private void injectFaults() {
         plan.faults().stream()
                 .filter(fault -> options.plan().allows(fault.number()))
                 .forEach(faults::plan);
@@ -195,12 +195,12 @@ final class Run implements Cluster.Host {
     private void heal() {
         faults.healAll();
         if (plan.leavesMinorityDead()) {
-            cluster.margin().buryMinority(world.dice("burial"));
+            cluster.quorumGuard().crashMinorityPermanently(world.dice("burial"));
         }
         cluster.down().forEach(cluster::start);
         cluster.upgrade();
         pass(AFTERMATH_NANOS);
-        cluster.guideTheLost();
+        cluster.restartStrandedMembers();
         load.stop();
         await(this::isSettled, SETTLE_NANOS, "all members to have the same log after the faults were healed");
         List<CompletableFuture<?>> probes = load.probes(cluster.running());
@@ -220,7 +220,7 @@ final class Run implements Cluster.Host {
         }
     }
 
-    private void judge() {
+    private void verify() {
         check();
         history.scan();
         check();
@@ -236,7 +236,7 @@ final class Run implements Cluster.Host {
         }
         cluster.running().forEach(machine -> load.checkIsSame(machine, history.committed()));
         pass(SLICE_NANOS);
-        load.judge(history.committed());
+        load.verify(history.committed());
     }
 
     private void hasStored(MemberHistory member) {
@@ -259,8 +259,8 @@ final class Run implements Cluster.Host {
         cluster.upgrade();
         if (!cluster.down().isEmpty()
                 || cluster.isSettling()
-                || cluster.administration().isUnderWay()
-                || !cluster.with(Standing.LEAVING).isEmpty()
+                || cluster.administration().hasInFlight()
+                || !cluster.with(MembershipStatus.LEAVING).isEmpty()
                 || cluster.leader() == null
                 || cluster.misplaced() != null
                 || !cluster.isLevelRaised()) {
@@ -341,9 +341,9 @@ final class Run implements Cluster.Host {
 
     private String describe() {
         StringBuilder text = new StringBuilder();
-        cluster.standings().forEach((machine, standing) -> {
+        cluster.memberships().forEach((machine, membership) -> {
             LocalMember member = machine.member();
-            text.append(machine).append(' ').append(standing).append(' ');
+            text.append(machine).append(' ').append(membership).append(' ');
             MemberHistory known = history.on(machine);
             text.append(member == null || known == null ? "down" : known);
             if (member != null && known != null && known.isUp()) {
@@ -363,26 +363,26 @@ final class Run implements Cluster.Host {
 
     @Override
     public void started(Machine machine, LocalMember member, Executor executor) {
-        drawing.machine(machine);
-        drawing.started(machine);
+        reporter.machine(machine);
+        reporter.started(machine);
         load.memberStarted(machine, member, executor);
     }
 
     @Override
     public void ended(Machine machine) {
         load.memberEnded(machine);
-        drawing.down(machine);
+        reporter.down(machine);
     }
 
     @Override
     public void stopped(Machine machine) {
         load.memberStopped(machine);
-        drawing.down(machine);
+        reporter.down(machine);
     }
 
     @Override
     public void noted(Machine machine, String what) {
-        drawing.happened(machine, what);
+        reporter.happened(machine, what);
     }
 
     /** Counts leader changes. */

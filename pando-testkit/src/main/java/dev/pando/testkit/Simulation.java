@@ -18,7 +18,7 @@ public final class Simulation {
      */
     public static List<String> situations(LogUse use) {
         return Arrays.stream(Situation.values())
-                .filter(situation -> situation.comesAboutWith(use))
+                .filter(situation -> situation.canOccurWith(use))
                 .map(Situation::name)
                 .toList();
     }

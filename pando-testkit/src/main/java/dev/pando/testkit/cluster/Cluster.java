@@ -24,7 +24,7 @@ import dev.pando.storage.directory.Admission;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.situation.Reached;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
@@ -49,20 +49,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cluster implements Machine.Owner {
     /** How long the simulated operator waits for a leader before upgrading members as they advise. */
-    private static final long PATIENCE_NANOS = 15_000_000_000L;
+    private static final long TIMEOUT_NANOS = 15_000_000_000L;
 
     private final World world;
     private final Dice preferences;
     private final int preferredPerMille;
     private final ClusterHistory history;
     private final Host host;
-    private final Reached reached;
+    private final SituationCounter reached;
     private final Consumer<Violation> onViolation;
-    private final Administration administration;
-    private final Margin margin;
+    private final AdminOperations administration;
+    private final QuorumGuard quorumGuard;
     private final Versions versions;
-    private final Disks disks;
-    private final Map<Machine, Standing> standings = new LinkedHashMap<>();
+    private final DiskFaultTracker disks;
+    private final Map<Machine, MembershipStatus> memberships = new LinkedHashMap<>();
 
     /** Machines whose removal was ever requested. The removal may take effect later even if the request failed. */
     private final Set<Machine> mayBeRemoved = new LinkedHashSet<>();
@@ -109,7 +109,7 @@ public final class Cluster implements Machine.Owner {
             int olderPerMille,
             ClusterHistory history,
             Host host,
-            Reached reached,
+            SituationCounter reached,
             Consumer<Violation> onViolation) {
         this.world = world;
         this.preferences = world.dice("preferences");
@@ -118,42 +118,42 @@ public final class Cluster implements Machine.Owner {
         this.host = host;
         this.reached = reached;
         this.onViolation = onViolation;
-        this.administration = new Administration(this, history, world::nowNanos, onViolation);
-        this.margin = new Margin(this, history);
-        this.disks = new Disks(history);
+        this.administration = new AdminOperations(this, history, world::nowNanos, onViolation);
+        this.quorumGuard = new QuorumGuard(this, history);
+        this.disks = new DiskFaultTracker(history);
         this.versions = new Versions(olderPerMille, world.dice("versions of starts"));
     }
 
     /** Returns the tracker that decides which further faults the cluster can survive. */
-    public Margin margin() {
-        return margin;
+    public QuorumGuard quorumGuard() {
+        return quorumGuard;
     }
 
     /** Returns the tracker of injected disk faults. */
-    public Disks disks() {
+    public DiskFaultTracker disks() {
         return disks;
     }
 
     /** Returns the sender of admin operations. */
-    public Administration administration() {
+    public AdminOperations administration() {
         return administration;
     }
 
     /** Returns every machine that ever had a member, with its current status. */
-    public Map<Machine, Standing> standings() {
-        return standings;
+    public Map<Machine, MembershipStatus> memberships() {
+        return memberships;
     }
 
-    public List<Machine> with(Standing standing) {
-        return standings.entrySet().stream()
-                .filter(entry -> entry.getValue() == standing)
+    public List<Machine> with(MembershipStatus membership) {
+        return memberships.entrySet().stream()
+                .filter(entry -> entry.getValue() == membership)
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /** Returns the machines with a running member. */
     public List<Machine> running() {
-        return standings.keySet().stream()
+        return memberships.keySet().stream()
                 .filter(machine -> machine.member() != null)
                 .toList();
     }
@@ -161,15 +161,15 @@ public final class Cluster implements Machine.Owner {
     /** Returns the machines with a running member or client. */
     public List<Machine> everybody() {
         return world.machines().stream()
-                .filter(machine -> standings.containsKey(machine) ? machine.member() != null : machine.isUp())
+                .filter(machine -> memberships.containsKey(machine) ? machine.member() != null : machine.isUp())
                 .toList();
     }
 
     /** Returns the machines whose member is down and will be restarted. */
     public List<Machine> down() {
-        return standings.entrySet().stream()
+        return memberships.entrySet().stream()
                 .filter(entry -> entry.getKey().member() == null
-                        && (entry.getValue() == Standing.MEMBER || entry.getValue() == Standing.LEAVING))
+                        && (entry.getValue() == MembershipStatus.MEMBER || entry.getValue() == MembershipStatus.LEAVING))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -193,7 +193,7 @@ public final class Cluster implements Machine.Owner {
     // Operations on the cluster
 
     /** Bootstraps the cluster with its first member. */
-    public void found() {
+    public void bootstrap() {
         start(newMachine());
     }
 
@@ -212,17 +212,17 @@ public final class Cluster implements Machine.Owner {
         Machine machine = world.machine(this);
         int priority = preferences.happens(preferredPerMille) ? preferences.nextInt(1, 3) : 0;
         machine.tune(options -> options.priority(priority));
-        standings.put(machine, Standing.MEMBER);
+        memberships.put(machine, MembershipStatus.MEMBER);
         return machine;
     }
 
     /** Starts the machine's member, new or from its existing data, unless it is already running. */
     public void start(Machine machine) {
-        Standing standing = standings.get(machine);
-        if (machine.isUp() && machine.member() == null && !machine.isMending()) {
-            machine.kill(); // the process of a member that has stopped
+        MembershipStatus membership = memberships.get(machine);
+        if (machine.isUp() && machine.member() == null && !machine.isRepairing()) {
+            machine.kill(); // end the process of the stopped member
         }
-        if (machine.isUp() || !(standing == Standing.MEMBER || standing == Standing.LEAVING)) {
+        if (machine.isUp() || !(membership == MembershipStatus.MEMBER || membership == MembershipStatus.LEAVING)) {
             return;
         }
         versions.choose(machine);
@@ -265,7 +265,7 @@ public final class Cluster implements Machine.Owner {
         if (leader() != null || ledNanos == Long.MAX_VALUE) {
             ledNanos = world.nowNanos();
         }
-        return world.nowNanos() - ledNanos > PATIENCE_NANOS
+        return world.nowNanos() - ledNanos > TIMEOUT_NANOS
                 && running().stream()
                         .anyMatch(machine -> Versions.leavesOlderBehind(
                                 memberOn(machine).status().protocolLevel()));
@@ -299,7 +299,7 @@ public final class Cluster implements Machine.Owner {
      * the configuration (not yet added, or removed without knowing), so that no member connects to it, and all members
      * that it knows have moved.
      */
-    public void guideTheLost() {
+    public void restartStrandedMembers() {
         Configuration committed = committedConfiguration();
         Set<String> inhabited = running().stream()
                 .filter(machine -> committed.contains(memberOn(machine).self().id()))
@@ -308,14 +308,14 @@ public final class Cluster implements Machine.Owner {
         for (Machine machine : running()) {
             Peer self = memberOn(machine).self();
             if (!committed.contains(self.id()) && addressesKnownTo(machine).noneMatch(inhabited::contains)) {
-                tellAnew(machine);
+                restartWithAddresses(machine);
             }
         }
         // The same applies to members whose log is being repaired.
-        world.machines().stream().filter(Machine::isMending).forEach(this::tellAnew);
+        world.machines().stream().filter(Machine::isRepairing).forEach(this::restartWithAddresses);
     }
 
-    private void tellAnew(Machine machine) {
+    private void restartWithAddresses(Machine machine) {
         host.noted(machine, "is restarted with current member addresses");
         machine.kill();
         start(machine);
@@ -335,8 +335,8 @@ public final class Cluster implements Machine.Owner {
     /** Returns the addresses of the members that can admit the joiner or tell it where the others are. */
     private List<String> addresses(Machine joiner) {
         List<String> addresses = new ArrayList<>();
-        for (Map.Entry<Machine, Standing> entry : standings.entrySet()) {
-            if (entry.getKey() != joiner && entry.getValue() != Standing.LEFT) {
+        for (Map.Entry<Machine, MembershipStatus> entry : memberships.entrySet()) {
+            if (entry.getKey() != joiner && entry.getValue() != MembershipStatus.LEFT) {
                 addresses.add(entry.getKey().address());
             }
         }
@@ -367,7 +367,7 @@ public final class Cluster implements Machine.Owner {
             machine.kill();
         }
         machine.move();
-        margin.moved(machine);
+        quorumGuard.moved(machine);
     }
 
     /** Returns whether the machine's member replaced an earlier one. */
@@ -391,14 +391,14 @@ public final class Cluster implements Machine.Owner {
     }
 
     /** Crashes a machine permanently. */
-    public void bury(Machine machine) {
+    public void crashPermanently(Machine machine) {
         machine.crash();
-        standings.put(machine, Standing.DEAD);
+        memberships.put(machine, MembershipStatus.DEAD);
         host.noted(machine, "stays down");
     }
 
     private void lose(Machine machine) {
-        standings.put(machine, Standing.LOST);
+        memberships.put(machine, MembershipStatus.LOST);
         history.damaged(machine);
         machine.kill();
         host.noted(machine, "is lost");
@@ -415,8 +415,8 @@ public final class Cluster implements Machine.Owner {
         member.leaveAsync().whenComplete((done, failure) -> {
             if (failure == null) {
                 left(machine);
-            } else if (standings.get(machine) == Standing.LEAVING && machine.member() == member) {
-                standings.put(machine, Standing.MEMBER); // leaving failed, so it stays a member
+            } else if (memberships.get(machine) == MembershipStatus.LEAVING && machine.member() == member) {
+                memberships.put(machine, MembershipStatus.MEMBER); // leaving failed, so it stays a member
             }
         });
     }
@@ -448,8 +448,8 @@ public final class Cluster implements Machine.Owner {
         expelled.put(machine, asked);
         answer.whenComplete((done, failure) -> {
             boolean isOpen = expelled.remove(machine, asked);
-            if (isOpen && failure != null && standings.get(machine) == Standing.LEAVING) {
-                standings.put(machine, Standing.MEMBER); // it stays a member, at least for now
+            if (isOpen && failure != null && memberships.get(machine) == MembershipStatus.LEAVING) {
+                memberships.put(machine, MembershipStatus.MEMBER); // it stays a member, at least for now
             }
         });
     }
@@ -464,14 +464,14 @@ public final class Cluster implements Machine.Owner {
                 .toList();
         for (Machine machine : victims) {
             expelled.remove(machine);
-            if (standings.get(machine) == Standing.LEAVING) {
+            if (memberships.get(machine) == MembershipStatus.LEAVING) {
                 leave(machine);
             }
         }
     }
 
     private void leaves(Machine machine) {
-        standings.put(machine, Standing.LEAVING);
+        memberships.put(machine, MembershipStatus.LEAVING);
         mayBeRemoved.add(machine);
     }
 
@@ -481,7 +481,7 @@ public final class Cluster implements Machine.Owner {
      */
     public @Nullable String misplaced() {
         Configuration committed = committedConfiguration();
-        for (Machine machine : with(Standing.MEMBER)) {
+        for (Machine machine : with(MembershipStatus.MEMBER)) {
             LocalMember member = machine.member();
             if (member == null || !isInPlace(machine, committed, member.self())) {
                 return machine + " does not have its intended role or address";
@@ -515,7 +515,7 @@ public final class Cluster implements Machine.Owner {
 
     /** Records that a member has left, and checks that it is no longer in the committed configuration. */
     private void left(Machine machine) {
-        standings.put(machine, Standing.LEFT);
+        memberships.put(machine, MembershipStatus.LEFT);
         host.noted(machine, "has left");
         Configuration committed = committedConfiguration();
         for (MemberHistory member : history.members()) {
@@ -533,9 +533,9 @@ public final class Cluster implements Machine.Owner {
     }
 
     /** Checks that each member whose disk failed has stopped, allowing time for it to notice. Called periodically. */
-    public void checkThatFailedDisksStopMembers(long patienceNanos) {
+    public void checkThatFailedDisksStopMembers(long timeoutNanos) {
         for (Machine machine : running()) {
-            if (disks.isFailureOverdue(machine, world.nowNanos(), patienceNanos)) {
+            if (disks.isFailureOverdue(machine, world.nowNanos(), timeoutNanos)) {
                 onViolation.accept(new Violation(
                         "FailStop", machine + " is still running although a write or fsync on its disk failed"));
             }
@@ -554,19 +554,19 @@ public final class Cluster implements Machine.Owner {
         disks.started(machine);
         member.onEvent(event -> {
             if (event.kind() == MemberEvent.Kind.MENDED) {
-                mendedInUse(machine);
+                repairedOnline(machine);
             }
         });
         host.started(machine, member, executor);
-        if (standings.get(machine) == Standing.LEAVING) {
+        if (memberships.get(machine) == MembershipStatus.LEAVING) {
             leave(machine);
         }
     }
 
-    private void mendedInUse(Machine machine) {
+    private void repairedOnline(Machine machine) {
         reached.reached(Situation.MENDED_IN_USE);
-        history.mendedInUse(machine);
-        disks.mendedOne(machine);
+        history.repairedOnline(machine);
+        disks.repairedOne(machine);
     }
 
     @Override
@@ -582,13 +582,13 @@ public final class Cluster implements Machine.Owner {
     public void stopped(Machine machine, @Nullable Throwable cause) {
         history.ended(machine);
         host.stopped(machine);
-        Standing standing = standings.get(machine);
+        MembershipStatus membership = memberships.get(machine);
         boolean isRemoved = cause instanceof RemovedException && mayBeRemoved.contains(machine);
         if (isTooOld(machine, cause)) {
             leftBehind(machine);
-        } else if (standing == Standing.LEFT || isRemoved || (standing == Standing.LEAVING && cause == null)) {
+        } else if (membership == MembershipStatus.LEFT || isRemoved || (membership == MembershipStatus.LEAVING && cause == null)) {
             left(machine);
-        } else if (disks.hasDamage(machine)
+        } else if (disks.hasCorruption(machine)
                 && cause instanceof StorageFailedException
                 && cause.getCause() instanceof CorruptLogException) {
             reached.reached(Situation.DAMAGE_FOUND);
@@ -644,10 +644,10 @@ public final class Cluster implements Machine.Owner {
             return;
         }
         boolean isDamaged =
-                disks.hasDamage(machine) || (disks.wasDamaged(machine) && MemberBootstrap.isMendable(refusal));
+                disks.hasCorruption(machine) || (disks.wasCorrupted(machine) && MemberBootstrap.isMendable(refusal));
         if (isDamaged && isUnusable) {
             reached.reached(Situation.DAMAGE_FOUND);
-            mend(machine, refusal);
+            repair(machine, refusal);
         } else if (!disks.hasTrouble(machine)) {
             onViolation.accept(
                     new Violation("MembersComeBack", machine + " failed to start: " + refusal.getMessage(), refusal));
@@ -655,7 +655,7 @@ public final class Cluster implements Machine.Owner {
     }
 
     /** Repairs a corrupt member from its peers, which have the data and must be able to supply it. */
-    private void mend(Machine machine, RaftException refusal) {
+    private void repair(Machine machine, RaftException refusal) {
         if (!MemberBootstrap.isMendable(refusal)) {
             onViolation.accept(new Violation(
                     "MembersComeBack",
@@ -664,14 +664,14 @@ public final class Cluster implements Machine.Owner {
             return;
         }
         host.noted(machine, "repairs its log");
-        machine.mend(addresses(machine), failure -> {
+        machine.repair(addresses(machine), failure -> {
             if (failure == null) {
                 reached.reached(
                         refusal.getCause() instanceof LostVoteException
                                 ? Situation.VOTE_FOUND_AGAIN
                                 : Situation.LOG_MENDED);
-                history.mended(machine);
-                disks.mended(machine);
+                history.repaired(machine);
+                disks.repaired(machine);
                 start(machine);
             } else if (isTooOld(machine, failure)) {
                 versions.upgrade(machine);

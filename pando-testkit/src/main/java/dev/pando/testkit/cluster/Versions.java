@@ -16,7 +16,7 @@ final class Versions {
     private static final int NEWER = ProtocolLevel.HIGHEST + 1;
 
     private final int olderPerMille;
-    private final Dice dice;
+    private final Dice random;
 
     /** Machines that are permanently upgraded, because the cluster no longer supports the older version. */
     private final Set<Machine> upgraded = new LinkedHashSet<>();
@@ -31,10 +31,10 @@ final class Versions {
      *
      * @param olderPerMille how many of 1,000 starts use the older version; 0 if there is only one version
      */
-    Versions(int olderPerMille, Dice dice) {
+    Versions(int olderPerMille, Dice random) {
         this.olderPerMille = olderPerMille;
-        this.dice = dice;
-        this.isForAll = dice.happens(700);
+        this.random = random;
+        this.isForAll = random.happens(700);
     }
 
     /** Chooses the version for a member that is about to start. */
@@ -42,7 +42,7 @@ final class Versions {
         if (olderPerMille == 0 || isOver) {
             return;
         }
-        boolean isOlder = machine.processes() == 0 || dice.happens(olderPerMille);
+        boolean isOlder = machine.processes() == 0 || random.happens(olderPerMille);
         machine.setHighestLevel(isOlder && !upgraded.contains(machine) ? OLDER : NEWER);
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
 final class Counterexample {
     private final Model model;
     private final Visited visited;
-    private final Description description;
+    private final StepFormatter description;
     private final List<String> trace = new ArrayList<>();
     private final World world;
     private final World next;
@@ -21,19 +21,19 @@ final class Counterexample {
     Counterexample(Model model, Visited visited) {
         this.model = model;
         this.visited = visited;
-        description = new Description(model);
+        description = new StepFormatter(model);
         world = new World(model.cluster.bounds.members());
         next = new World(model.cluster.bounds.members());
     }
 
     /** Returns one line per step. The last line is the violation caused by a step from {@code state}. */
     List<String> trace(int state) {
-        Deque<Integer> way = new ArrayDeque<>();
+        Deque<Integer> path = new ArrayDeque<>();
         for (int at = state; visited.parent(at) != Visited.NONE; at = visited.parent(at)) {
-            way.addFirst(at);
+            path.addFirst(at);
         }
         model.start(world);
-        for (int at : way) {
+        for (int at : path) {
             goTo(visited.fingerprint(at));
         }
         fail();

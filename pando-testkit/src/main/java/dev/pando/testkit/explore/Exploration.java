@@ -48,7 +48,7 @@ public final class Exploration {
             return result(false, violation, new Counterexample(model, visited).trace(current));
         }
         try {
-            model.checkForgotten();
+            model.checkDiscarded();
             return result(frontier.size() == 0, null, List.of());
         } catch (Violation violation) {
             return result(false, violation, List.of());

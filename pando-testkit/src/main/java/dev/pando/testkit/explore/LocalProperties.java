@@ -57,7 +57,7 @@ final class LocalProperties {
                 after);
     }
 
-    static void cutsNothingCommitted(Member before, Persist persist) {
+    static void truncatesNothingCommitted(Member before, Persist persist) {
         require(
                 persist.truncateFrom() == 0 || persist.truncateFrom() > before.core.commitIndex(),
                 "CommittedIsNeverCut",
@@ -115,7 +115,7 @@ final class LocalProperties {
      * @param log the log as the Raft core sees it. Acknowledgements in this term refer to this log; those of an earlier
      *     term may refer to another
      */
-    static void saidWhenDurable(Logs logs, long term, int log, Disk disk, Message message) {
+    static void sentOnlyWhenDurable(Logs logs, long term, int log, Disk disk, Message message) {
         HardState durable = disk.hardState();
         boolean isPre = (message instanceof VoteRequest request && request.pre())
                 || (message instanceof VoteResponse response && response.pre());

@@ -72,8 +72,8 @@ final class LocalSteps {
         return true;
     }
 
-    boolean mayForget(int before, int after) {
-        return before != after && Forgetting.isOccasion(get(before), get(after));
+    boolean mayObsolete(int before, int after) {
+        return before != after && ObsoleteMessages.mayMakeObsolete(get(before), get(after));
     }
 
     long hash(int member, int permutation) {
@@ -113,7 +113,7 @@ final class LocalSteps {
 
     private Member after(MemberStep step, int action) {
         try {
-            carryOut(step, action);
+            apply(step, action);
             return step.finish();
         } catch (
                 RuntimeException
@@ -122,7 +122,7 @@ final class LocalSteps {
         }
     }
 
-    private void carryOut(MemberStep step, int action) {
+    private void apply(MemberStep step, int action) {
         int argument = Action.argument(action);
         switch (Action.kind(action)) {
             case DELIVER -> step.step(new Event.Received(messages.get(argument)));

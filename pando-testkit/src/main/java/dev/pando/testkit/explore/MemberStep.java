@@ -89,7 +89,7 @@ final class MemberStep {
                     lastTerm = restart.term();
                 }
             }
-            say(write.messages());
+            send(write.messages());
             if (persist != null && !persist.entries().isEmpty()) {
                 LogEntry last = persist.entries().get(persist.entries().size() - 1);
                 lastIndex = last.index();
@@ -101,13 +101,13 @@ final class MemberStep {
 
     /** Takes a snapshot at the highest possible index and compacts the log up to it. */
     void compact() {
-        int index = droppable(before);
+        int index = compactableIndex(before);
         disk = disk.compacted(index);
         core.step(new Event.Compacted(index));
     }
 
     /** Returns the highest index that is both committed and durable. */
-    static int droppable(Member member) {
+    static int compactableIndex(Member member) {
         return (int) Math.min(member.core.commitIndex(), member.core.durableIndex());
     }
 
@@ -171,24 +171,24 @@ final class MemberStep {
         Persist persist = ready.persist();
         int covered = persist != null && persist.restart() != null ? fetched : Logs.EMPTY;
         if (persist != null) {
-            LocalProperties.cutsNothingCommitted(before, persist);
+            LocalProperties.truncatesNothingCommitted(before, persist);
             int whole = covered == Logs.EMPTY ? log : covered;
             int kept = persist.truncateFrom() == 0 ? whole : logs.prefix(whole, persist.truncateFrom() - 1);
             log = logs.append(kept, persist.entries());
         }
         LocalProperties.committedIsInTheLog(logs, log, ready);
-        say(ready.messages());
+        send(ready.messages());
         boolean hasToWait = persist != null || !writes.isEmpty();
         if (!hasToWait) {
-            say(ready.messagesAfterPersist());
+            send(ready.messagesAfterPersist());
         } else if (persist != null || !ready.messagesAfterPersist().isEmpty()) {
             writes.add(new Write(persist, covered, ready.messagesAfterPersist()));
         }
         loads.addAll(ready.loads());
     }
 
-    private void say(List<Message> messages) {
-        messages.forEach(message -> LocalProperties.saidWhenDurable(logs, core.term(), log, disk, message));
+    private void send(List<Message> messages) {
+        messages.forEach(message -> LocalProperties.sentOnlyWhenDurable(logs, core.term(), log, disk, message));
         sent.addAll(messages);
     }
 

@@ -12,7 +12,7 @@ final class Model {
     final Fingerprints fingerprints;
     final Successors successors;
     private final WorldProperties properties;
-    private final Forgetting forgetting;
+    private final ObsoleteMessages obsolete;
 
     Model(Bounds bounds) {
         cluster = new Cluster(bounds);
@@ -26,7 +26,7 @@ final class Model {
         histories = new Histories(permutations);
         fingerprints = new Fingerprints(bounds, permutations, locals, messages, histories);
         successors = new Successors(cluster, locals, messages);
-        forgetting = new Forgetting(cluster);
+        obsolete = new ObsoleteMessages(cluster);
         properties = new WorldProperties(cluster.logs, locals, messages, histories);
     }
 
@@ -40,7 +40,7 @@ final class Model {
                         ? nothing
                         : nothing.withCommitted(committed, 0, cluster.logs.length(committed), 1));
         if (cluster.bounds.start().isLed()) {
-            new Opening(this, world).led();
+            new InitialElection(this, world).led();
         }
     }
 
@@ -60,7 +60,7 @@ final class Model {
         if (position != Successors.NO_MESSAGE) {
             remove(after, position);
         }
-        if (locals.mayForget(world.members[actor], step.next())) {
+        if (locals.mayObsolete(world.members[actor], step.next())) {
             forget(after, actor);
         }
         int before = after.messageCount;
@@ -101,17 +101,17 @@ final class Model {
     private boolean isOver(World world, int message) {
         Member receiver = locals.get(world.members[messages.to(message)]);
         Member sender = locals.get(world.members[messages.from(message)]);
-        return forgetting.isOver(receiver, sender, messages.get(message));
+        return obsolete.isOver(receiver, sender, messages.get(message));
     }
 
     /** Verifies that no message discarded as obsolete could have had an effect. */
-    void checkForgotten() {
+    void checkDiscarded() {
         for (int member = 0; member < locals.count(); member++) {
             Member receiver = locals.get(member);
             int number = Cluster.number(receiver.core.self());
             for (int message = 0; message < messages.count() && locals.isRepresentative(member); message++) {
                 if (messages.to(message) == number) {
-                    forgetting.check(receiver, messages.get(message));
+                    obsolete.check(receiver, messages.get(message));
                 }
             }
         }

@@ -49,7 +49,7 @@ final class Successors {
         }
         for (int actor = 0; actor < world.members.length; actor++) {
             writes(world, actor, visitor);
-            ofItself(world, actor, visitor);
+            localActions(world, actor, visitor);
         }
         for (int i = 0; i < world.messageCount; i++) {
             if (bounds.network() == Network.ORDERED || !world.hasBefore(i, world.messages[i])) {
@@ -72,13 +72,13 @@ final class Successors {
         }
     }
 
-    private void ofItself(World world, int actor, Visitor visitor) {
+    private void localActions(World world, int actor, Visitor visitor) {
         Member member = locals.get(world.members[actor]);
         if (!member.loads.isEmpty()) {
             visit(world, actor, Action.of(Kind.FINISH_LOAD, 0), NO_MESSAGE, world.used, visitor);
         }
         within(world, actor, Kind.CAMPAIGN, 0, Budget.CAMPAIGNS, visitor);
-        ofSnapshots(world, actor, member, visitor);
+        snapshotActions(world, actor, member, visitor);
         if (bounds.start() == Start.BLANK && actor == 0) {
             visit(world, actor, Action.of(Kind.FOUND, 0), NO_MESSAGE, world.used, visitor);
         }
@@ -92,14 +92,14 @@ final class Successors {
             within(world, actor, Kind.ADD_LEARNER, other, Budget.CHANGES, visitor);
             within(world, actor, Kind.REMOVE, other, Budget.CHANGES, visitor);
         }
-        ofTwo(world, actor, visitor);
+        jointChanges(world, actor, visitor);
     }
 
     /**
      * A snapshot can arrive even when it is not needed, since it may have been requested long ago or by another leader.
      */
-    private void ofSnapshots(World world, int actor, Member member, Visitor visitor) {
-        if (MemberStep.droppable(member) > member.disk.base()) {
+    private void snapshotActions(World world, int actor, Member member, Visitor visitor) {
+        if (MemberStep.compactableIndex(member) > member.disk.base()) {
             within(world, actor, Kind.COMPACT, 0, Budget.COMPACTIONS, visitor);
         }
         for (int other = 0; other < world.members.length; other++) {
@@ -111,7 +111,7 @@ final class Successors {
         }
     }
 
-    private void ofTwo(World world, int actor, Visitor visitor) {
+    private void jointChanges(World world, int actor, Visitor visitor) {
         if (!Budget.JOINT_CHANGES.isLeft(world.used, bounds)) {
             return;
         }

@@ -32,68 +32,68 @@ final class DiskFaults {
     private final World world;
     private final Cluster cluster;
     private final ClusterHistory history;
-    private final Happenings happenings;
+    private final FaultListener listener;
 
     /** A corruption target well before the last sync mark: a number of bytes from the start of a file or block. */
     private record Place(Path file, int bytes) {}
 
-    DiskFaults(World world, Cluster cluster, ClusterHistory history, Happenings happenings) {
+    DiskFaults(World world, Cluster cluster, ClusterHistory history, FaultListener listener) {
         this.world = world;
         this.cluster = cluster;
         this.history = history;
-        this.happenings = happenings;
+        this.listener = listener;
     }
 
-    boolean strike(Strike strike) {
-        Machine victim = strike.victim(cluster.running(), cluster.leader());
+    boolean inject(Injection injection) {
+        Machine victim = injection.victim(cluster.running(), cluster.leader());
         if (victim == null) {
             return false;
         }
-        return switch (strike.kind()) {
+        return switch (injection.kind()) {
             case SLOW_DISK -> {
-                victim.slowDiskBy(2 + strike.dice().nextInt(100));
-                lasting(strike, victim, "disk is slow", () -> victim.slowDiskBy(1));
+                victim.slowDiskBy(2 + injection.random().nextInt(100));
+                lasting(injection, victim, "disk is slow", () -> victim.slowDiskBy(1));
                 yield true;
             }
             case STALLED_DISK -> {
-                boolean isWhole = strike.dice().nextBoolean();
+                boolean isWhole = injection.random().nextBoolean();
                 if (isWhole) {
-                    victim.stallDiskFor(strike.lastsNanos());
+                    victim.stallDiskFor(injection.lastsNanos());
                 } else {
-                    victim.stallLogFor(strike.lastsNanos());
+                    victim.stallLogFor(injection.lastsNanos());
                 }
-                lasting(strike, victim, isWhole ? "disk stalls" : "log I/O stalls", () -> {});
+                lasting(injection, victim, isWhole ? "disk stalls" : "disk stalls for the log", () -> {});
                 yield true;
             }
             case FAILED_WRITE -> {
-                victim.disk().failWrite(1 + strike.dice().nextInt(5));
-                fails(strike, victim, "a write will fail");
+                victim.disk().failWrite(1 + injection.random().nextInt(5));
+                fails(injection, victim, "a write will fail");
                 yield true;
             }
             case FAILED_SYNC -> {
-                victim.disk().failSync(1 + strike.dice().nextInt(5));
-                fails(strike, victim, "an fsync will fail");
+                victim.disk().failSync(1 + injection.random().nextInt(5));
+                fails(injection, victim, "an fsync will fail");
                 yield true;
             }
             case FLIPPED_READ -> {
                 victim.disk().flipRead(1);
-                fails(strike, victim, "a read will return a flipped bit");
+                fails(injection, victim, "a read will return a flipped bit");
                 yield true;
             }
-            case FULL_DISK -> fill(strike, victim);
-            case BIT_ROT, TRUNCATED_FILE, MISDIRECTED_WRITE -> damage(strike, victim);
-            default -> throw new IllegalArgumentException(strike.kind() + " is not a disk fault.");
+            case FULL_DISK -> fill(injection, victim);
+            case BIT_ROT, TRUNCATED_FILE, MISDIRECTED_WRITE -> damage(injection, victim);
+            default -> throw new IllegalArgumentException(injection.kind() + " is not a disk fault.");
         };
     }
 
     /** Records a pending I/O failure. The member stops when it hits the failure, and is then restarted. */
-    private void fails(Strike strike, Machine victim, String what) {
+    private void fails(Injection injection, Machine victim, String what) {
         cluster.disks().noteFailing(victim);
-        happenings.happened(victim, what);
-        comesBack(strike.lastsNanos(), victim);
+        listener.happened(victim, what);
+        scheduleRestart(injection.lastsNanos(), victim);
     }
 
-    private void comesBack(long afterNanos, Machine victim) {
+    private void scheduleRestart(long afterNanos, Machine victim) {
         world.time().schedule(afterNanos, () -> {
             if (victim.member() == null) {
                 cluster.start(victim);
@@ -101,63 +101,63 @@ final class DiskFaults {
         });
     }
 
-    private boolean fill(Strike strike, Machine victim) {
-        victim.disk().setCapacity(victim.disk().used() + strike.dice().nextInt(100_000));
+    private boolean fill(Injection injection, Machine victim) {
+        victim.disk().setCapacity(victim.disk().used() + injection.random().nextInt(100_000));
         cluster.disks().noteFull(victim, true);
-        lasting(strike, victim, "disk is full", () -> {
+        lasting(injection, victim, "disk is full", () -> {
             victim.disk().setCapacity(Long.MAX_VALUE);
             cluster.disks().noteFull(victim, false);
-            comesBack(0, victim);
+            scheduleRestart(0, victim);
         });
         return true;
     }
 
-    private void lasting(Strike strike, Machine victim, String what, Runnable afterwards) {
-        long number = happenings.began(victim, what);
-        world.time().schedule(strike.lastsNanos(), () -> {
-            happenings.ended(number);
+    private void lasting(Injection injection, Machine victim, String what, Runnable afterwards) {
+        long number = listener.began(victim, what);
+        world.time().schedule(injection.lastsNanos(), () -> {
+            listener.ended(number);
             afterwards.run();
         });
     }
 
     /** Corrupts a file, either while the machine is off (detected at the next start) or while it runs. */
-    private boolean damage(Strike strike, Machine victim) {
-        if (!cluster.margin().maySpare(victim)) {
+    private boolean damage(Injection injection, Machine victim) {
+        if (!cluster.quorumGuard().mayLoseData(victim)) {
             return false;
         }
-        if (strike.kind() == FaultKind.BIT_ROT && strike.dice().nextInt(6) == 0) {
-            return loseVote(strike, victim);
+        if (injection.kind() == FaultKind.BIT_ROT && injection.random().nextInt(6) == 0) {
+            return loseVote(injection, victim);
         }
-        Place place = place(strike, victim);
+        Place place = place(injection, victim);
         if (place == null) {
             return false;
         }
         boolean isOff =
-                strike.kind() == FaultKind.TRUNCATED_FILE || strike.dice().nextBoolean();
-        cluster.disks().noteDamage(victim, place.file());
-        happenings.happened(victim, strike.kind() + " in " + place.file());
+                injection.kind() == FaultKind.TRUNCATED_FILE || injection.random().nextBoolean();
+        cluster.disks().noteCorruption(victim, place.file());
+        listener.happened(victim, injection.kind() + " in " + place.file());
         if (isOff) {
             victim.crash();
         }
         try {
-            damage(strike, victim, place);
-            if (place.file().toString().endsWith(".log") && strike.dice().nextInt(3) == 0) {
-                rotSnapshotToo(strike, victim);
+            damage(injection, victim, place);
+            if (place.file().toString().endsWith(".log") && injection.random().nextInt(3) == 0) {
+                corruptSnapshotToo(injection, victim);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        comesBack(strike.lastsNanos(), victim);
+        scheduleRestart(injection.lastsNanos(), victim);
         return true;
     }
 
     /** Also corrupts the snapshot, because the log and the snapshot are each used to repair the other. */
-    private void rotSnapshotToo(Strike strike, Machine victim) throws IOException {
+    private void corruptSnapshotToo(Injection injection, Machine victim) throws IOException {
         Place snapshot = snapshot(victim);
         if (snapshot != null) {
-            cluster.disks().noteDamage(victim, snapshot.file());
-            happenings.happened(victim, FaultKind.BIT_ROT + " in " + snapshot.file());
-            rot(strike.dice(), victim, snapshot, 0);
+            cluster.disks().noteCorruption(victim, snapshot.file());
+            listener.happened(victim, FaultKind.BIT_ROT + " in " + snapshot.file());
+            corruptBytes(injection.random(), victim, snapshot, 0);
         }
     }
 
@@ -165,7 +165,7 @@ final class DiskFaults {
      * Corrupts both copies of one or both states in the vote file; the member would not notice anything less. The
      * machine is crashed first, because a running member might rewrite them.
      */
-    private boolean loseVote(Strike strike, Machine victim) {
+    private boolean loseVote(Injection injection, Machine victim) {
         Path vote = victim.disk().files().keySet().stream()
                 .filter(path -> path.endsWith("vote"))
                 .findFirst()
@@ -173,56 +173,56 @@ final class DiskFaults {
         if (vote == null) {
             return false;
         }
-        cluster.disks().noteDamage(victim, vote);
+        cluster.disks().noteCorruption(victim, vote);
         history.voteLost(victim);
-        happenings.happened(victim, strike.kind() + " of " + vote);
+        listener.happened(victim, injection.kind() + " of " + vote);
         victim.crash();
         try {
-            rotVote(strike.dice(), victim, vote);
+            corruptVote(injection.random(), victim, vote);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        comesBack(strike.lastsNanos(), victim);
+        scheduleRestart(injection.lastsNanos(), victim);
         return true;
     }
 
-    private static void rotVote(Dice dice, Machine victim, Path vote) throws IOException {
-        int states = dice.nextInt(3); // the first, the second, or both
+    private static void corruptVote(Dice random, Machine victim, Path vote) throws IOException {
+        int states = random.nextInt(3); // the first, the second, or both
         for (int block = 0; block < 4; block++) {
             if (states == 2 || block % 2 == states) {
-                rot(dice, victim, new Place(vote, VOTE_BYTES), block * Disk.BLOCK_BYTES);
+                corruptBytes(random, victim, new Place(vote, VOTE_BYTES), block * Disk.BLOCK_BYTES);
             }
         }
     }
 
-    private static void damage(Strike strike, Machine victim, Place place) throws IOException {
-        Dice dice = strike.dice();
-        switch (strike.kind()) {
-            case BIT_ROT -> rot(dice, victim, place, 0);
-            case TRUNCATED_FILE -> victim.disk().cutFile(place.file(), dice.nextInt(place.bytes()));
+    private static void damage(Injection injection, Machine victim, Place place) throws IOException {
+        Dice random = injection.random();
+        switch (injection.kind()) {
+            case BIT_ROT -> corruptBytes(random, victim, place, 0);
+            case TRUNCATED_FILE -> victim.disk().cutFile(place.file(), random.nextInt(place.bytes()));
             default ->
                 victim.disk()
                         .misdirect(
                                 place.file(),
-                                dice.nextInt(place.bytes()),
-                                dice.nextInt(Math.max(1, place.bytes() - SECTOR_BYTES)),
+                                random.nextInt(place.bytes()),
+                                random.nextInt(Math.max(1, place.bytes() - SECTOR_BYTES)),
                                 Math.min(SECTOR_BYTES, place.bytes()));
         }
     }
 
-    private static void rot(Dice dice, Machine victim, Place place, int offset) throws IOException {
-        int at = offset + dice.nextInt(place.bytes());
-        int mask = 1 << dice.nextInt(8);
-        if (dice.nextInt(4) == 0) {
+    private static void corruptBytes(Dice random, Machine victim, Place place, int offset) throws IOException {
+        int at = offset + random.nextInt(place.bytes());
+        int mask = 1 << random.nextInt(8);
+        if (random.nextInt(4) == 0) {
             victim.disk().loseBlock(place.file(), at);
         } else {
             victim.disk().flip(place.file(), at, mask);
         }
     }
 
-    private @Nullable Place place(Strike strike, Machine victim) {
-        Place snapshot = strike.kind() == FaultKind.BIT_ROT && strike.dice().nextInt(4) == 0 ? snapshot(victim) : null;
-        return snapshot == null ? entry(strike, victim) : snapshot;
+    private @Nullable Place place(Injection injection, Machine victim) {
+        Place snapshot = injection.kind() == FaultKind.BIT_ROT && injection.random().nextInt(4) == 0 ? snapshot(victim) : null;
+        return snapshot == null ? entry(injection, victim) : snapshot;
     }
 
     /** Returns the current snapshot file, or null. */
@@ -235,12 +235,12 @@ final class DiskFaults {
     }
 
     /** Picks an entry that a later sync mark follows, and returns its file up to the end of that entry. */
-    private @Nullable Place entry(Strike strike, Machine victim) {
+    private @Nullable Place entry(Injection injection, Machine victim) {
         MemberHistory member = history.on(victim);
         if (member == null || member.markedIndex() == 0) {
             return null;
         }
-        LogEntry entry = member.durable().get(strike.dice().nextInt((int) member.markedIndex()));
+        LogEntry entry = member.durable().get(injection.random().nextInt((int) member.markedIndex()));
         byte[] record = new byte[entry.length()];
         entry.writeTo(ByteBuffer.wrap(record));
         List<Map.Entry<Path, byte[]>> logs = victim.disk().files().entrySet().stream()
@@ -250,7 +250,7 @@ final class DiskFaults {
             int at = indexOf(logs.get(i).getValue(), record);
             // Truncating the last file just looks like a shorter log, which no member could detect.
             boolean isLast = i == logs.size() - 1;
-            if (at >= 0 && !(isLast && strike.kind() == FaultKind.TRUNCATED_FILE)) {
+            if (at >= 0 && !(isLast && injection.kind() == FaultKind.TRUNCATED_FILE)) {
                 return new Place(logs.get(i).getKey(), at + record.length);
             }
         }

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** Injects the planned faults, counts those that were injected, and heals them all at the end of the run. */
 public final class Faults {
-    private static final long BRING_BACK_NANOS = 1_000_000_000;
+    private static final long RESTART_INTERVAL_NANOS = 1_000_000_000;
 
     private final World world;
     private final Cluster cluster;
@@ -22,32 +22,32 @@ public final class Faults {
     private final DiskFaults disks;
     private final MembershipFaults membership;
     private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
-    private final Dice dice;
+    private final Dice random;
     private boolean isOver;
 
     /**
      * Creates the injectors.
      *
-     * @param areClocksSound whether clocks must stay accurate enough for leases
+     * @param areClocksReliable whether clocks must stay accurate enough for leases
      */
-    public Faults(World world, Cluster cluster, ClusterHistory history, Happenings happenings, boolean areClocksSound) {
+    public Faults(World world, Cluster cluster, ClusterHistory history, FaultListener listener, boolean areClocksReliable) {
         this.world = world;
         this.cluster = cluster;
-        network = new NetworkFaults(world, cluster, happenings);
-        processes = new ProcessFaults(world, cluster, happenings, () -> isOver, areClocksSound);
+        network = new NetworkFaults(world, cluster, listener);
+        processes = new ProcessFaults(world, cluster, listener, () -> isOver, areClocksReliable);
         history.add(processes);
-        disks = new DiskFaults(world, cluster, history, happenings);
-        membership = new MembershipFaults(cluster, history, network, processes, happenings);
-        dice = world.dice("who comes back");
-        bringBack();
+        disks = new DiskFaults(world, cluster, history, listener);
+        membership = new MembershipFaults(cluster, history, network, processes, listener);
+        random = world.dice("who comes back");
+        restartPeriodically();
     }
 
     /** Periodically restarts stopped members. Most faults schedule their own restart; this covers the rest. */
-    private void bringBack() {
-        world.time().schedule(BRING_BACK_NANOS, () -> {
+    private void restartPeriodically() {
+        world.time().schedule(RESTART_INTERVAL_NANOS, () -> {
             if (!isOver) {
-                cluster.down().stream().filter(machine -> dice.happens(150)).forEach(cluster::start);
-                bringBack();
+                cluster.down().stream().filter(machine -> random.happens(150)).forEach(cluster::start);
+                restartPeriodically();
             }
         });
     }
@@ -55,14 +55,14 @@ public final class Faults {
     /** Schedules a fault, relative to now. It is skipped if there is no suitable target at that time. */
     public void plan(PlannedFault fault) {
         world.time().schedule(fault.atNanos(), () -> {
-            if (!isOver && comesAbout(Strike.of(fault))) {
+            if (!isOver && inject(Injection.of(fault))) {
                 counts.merge(fault.kind(), 1, Integer::sum);
             }
         });
     }
 
-    private boolean comesAbout(Strike strike) {
-        return switch (strike.kind()) {
+    private boolean inject(Injection injection) {
+        return switch (injection.kind()) {
             case CRASH,
                     CRASH_IN_WRITE,
                     CRASH_IN_INSTALL,
@@ -71,7 +71,7 @@ public final class Faults {
                     PAUSE,
                     SLOW_PROCESSOR,
                     CLOCK_DRIFT,
-                    CLOCK_JUMP -> processes.strike(strike);
+                    CLOCK_JUMP -> processes.inject(injection);
             case PARTITION,
                     ISOLATION,
                     ONE_WAY,
@@ -81,7 +81,7 @@ public final class Faults {
                     LOSS,
                     REPETITION,
                     REORDERING,
-                    SLOW_NETWORK -> network.strike(strike);
+                    SLOW_NETWORK -> network.inject(injection);
             case SLOW_DISK,
                     STALLED_DISK,
                     FAILED_WRITE,
@@ -90,9 +90,9 @@ public final class Faults {
                     FLIPPED_READ,
                     BIT_ROT,
                     TRUNCATED_FILE,
-                    MISDIRECTED_WRITE -> disks.strike(strike);
+                    MISDIRECTED_WRITE -> disks.inject(injection);
             case JOIN, LEAVE, WIPE, TRANSFER, REMOVE, REMOVE_DEAD, RECONFIGURE, REPLACE, MOVE ->
-                membership.strike(strike);
+                membership.inject(injection);
         };
     }
 
@@ -111,7 +111,7 @@ public final class Faults {
         isOver = true;
         network.healAll();
         world.machines().forEach(Machine::recover);
-        for (Machine machine : cluster.standings().keySet()) {
+        for (Machine machine : cluster.memberships().keySet()) {
             machine.disk().recover();
             cluster.disks().noteFull(machine, false);
         }

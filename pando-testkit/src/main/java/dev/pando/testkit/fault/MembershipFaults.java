@@ -7,7 +7,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
 import dev.pando.testkit.cluster.Cluster;
-import dev.pando.testkit.cluster.Standing;
+import dev.pando.testkit.cluster.MembershipStatus;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.world.Machine;
@@ -27,7 +27,7 @@ final class MembershipFaults {
     private static final int NAMED_PER_MILLE = 700;
 
     /** The share of removals during which a member involved is isolated. */
-    private static final int UNHEARD_PER_MILLE = 500;
+    private static final int ISOLATED_PER_MILLE = 500;
 
     /** The share of reconfigurations that are conditional on the configuration they were based on. */
     private static final int BOUND_PER_MILLE = 300;
@@ -42,150 +42,150 @@ final class MembershipFaults {
     private static final int CRASHED_PER_MILLE = 300;
 
     /** The approximate duration of a change. */
-    private static final long MIDST_NANOS = 300_000_000;
+    private static final long CHANGE_NANOS = 300_000_000;
 
     private final Cluster cluster;
     private final ClusterHistory history;
     private final NetworkFaults network;
     private final ProcessFaults processes;
-    private final Happenings happenings;
+    private final FaultListener listener;
 
     MembershipFaults(
             Cluster cluster,
             ClusterHistory history,
             NetworkFaults network,
             ProcessFaults processes,
-            Happenings happenings) {
+            FaultListener listener) {
         this.cluster = cluster;
         this.history = history;
         this.network = network;
         this.processes = processes;
-        this.happenings = happenings;
+        this.listener = listener;
     }
 
-    boolean strike(Strike strike) {
-        return switch (strike.kind()) {
-            case JOIN -> join(strike);
-            case LEAVE -> leave(strike);
-            case WIPE -> wipe(strike);
-            case TRANSFER -> transfer(strike);
-            case REMOVE -> remove(strike);
-            case REMOVE_DEAD -> removeDead(strike);
-            case RECONFIGURE -> reconfigure(strike);
-            case REPLACE -> replace(strike);
-            case MOVE -> move(strike);
-            default -> throw new IllegalArgumentException(strike.kind() + " is not a membership fault.");
+    boolean inject(Injection injection) {
+        return switch (injection.kind()) {
+            case JOIN -> join(injection);
+            case LEAVE -> leave(injection);
+            case WIPE -> wipe(injection);
+            case TRANSFER -> transfer(injection);
+            case REMOVE -> remove(injection);
+            case REMOVE_DEAD -> removeDead(injection);
+            case RECONFIGURE -> reconfigure(injection);
+            case REPLACE -> replace(injection);
+            case MOVE -> move(injection);
+            default -> throw new IllegalArgumentException(injection.kind() + " is not a membership fault.");
         };
     }
 
-    private boolean join(Strike strike) {
-        long members = cluster.standings().values().stream()
-                .filter(standing -> standing != Standing.LEFT)
+    private boolean join(Injection injection) {
+        long members = cluster.memberships().values().stream()
+                .filter(membership -> membership != MembershipStatus.LEFT)
                 .count();
         if (members >= MAX_MEMBERS) {
             return false;
         }
-        boolean isReplica = strike.dice().happens(REPLICA_PER_MILLE);
+        boolean isReplica = injection.random().happens(REPLICA_PER_MILLE);
         Machine machine = cluster.join(isReplica);
-        happenings.happened(machine, isReplica ? "joins as a replica" : "joins");
-        crashInTheMidst(strike, machine);
+        listener.happened(machine, isReplica ? "joins as a replica" : "joins");
+        maybeCrashDuringChange(injection, machine);
         return true;
     }
 
-    private boolean leave(Strike strike) {
-        Machine leaver = strike.victim(running(), cluster.leader());
-        if (leaver == null || !cluster.margin().mayLeave(leaver)) {
+    private boolean leave(Injection injection) {
+        Machine leaver = injection.victim(running(), cluster.leader());
+        if (leaver == null || !cluster.quorumGuard().mayLeave(leaver)) {
             return false;
         }
-        happenings.happened(leaver, "leaves");
+        listener.happened(leaver, "leaves");
         cluster.leave(leaver);
-        crashInTheMidst(strike, leaver);
+        maybeCrashDuringChange(injection, leaver);
         return true;
     }
 
-    private boolean wipe(Strike strike) {
-        Machine victim = strike.victim(running(), cluster.leader());
-        if (victim == null || !cluster.margin().maySpare(victim)) {
+    private boolean wipe(Injection injection) {
+        Machine victim = injection.victim(running(), cluster.leader());
+        if (victim == null || !cluster.quorumGuard().mayLoseData(victim)) {
             return false;
         }
-        happenings.happened(victim, "loses its disk");
+        listener.happened(victim, "loses its disk");
         cluster.wipe(victim);
-        join(strike);
+        join(injection);
         return true;
     }
 
-    private boolean replace(Strike strike) {
-        Machine victim = strike.victim(running(), cluster.leader());
+    private boolean replace(Injection injection) {
+        Machine victim = injection.victim(running(), cluster.leader());
         if (victim == null
                 || cluster.isReplacement(victim)
                 || history.isSuspect(victim)
-                || !cluster.margin().maySpare(victim)) {
+                || !cluster.quorumGuard().mayLoseData(victim)) {
             return false;
         }
-        happenings.happened(victim, "loses its disk, and is replaced");
+        listener.happened(victim, "loses its disk, and is replaced");
         cluster.replace(victim);
-        crashInTheMidst(strike, victim);
+        maybeCrashDuringChange(injection, victim);
         return true;
     }
 
-    private boolean move(Strike strike) {
-        Machine victim = strike.victim(running(), cluster.leader());
-        if (victim == null || !cluster.margin().mayMove(victim)) {
+    private boolean move(Injection injection) {
+        Machine victim = injection.victim(running(), cluster.leader());
+        if (victim == null || !cluster.quorumGuard().mayMove(victim)) {
             return false;
         }
-        happenings.happened(victim, "moves");
-        cluster.move(victim, strike.dice().nextBoolean());
-        processes.comesBack(strike, victim);
+        listener.happened(victim, "moves");
+        cluster.move(victim, injection.random().nextBoolean());
+        processes.scheduleRestart(injection, victim);
         return true;
     }
 
     /** Asks a random member to transfer leadership to a random target, which may be down, a learner or the leader. */
-    private boolean transfer(Strike strike) {
+    private boolean transfer(Injection injection) {
         List<Machine> running = running();
         List<MemberHistory> targets = history.members().stream()
-                .filter(member -> cluster.standings().get(member.machine()) == Standing.MEMBER)
+                .filter(member -> cluster.memberships().get(member.machine()) == MembershipStatus.MEMBER)
                 .toList();
         if (running.isEmpty() || targets.isEmpty()) {
             return false;
         }
-        Machine asked = strike.dice().oneOf(running);
-        MemberHistory target = strike.dice().oneOf(targets);
-        boolean isNamed = strike.dice().happens(NAMED_PER_MILLE);
+        Machine asked = injection.random().oneOf(running);
+        MemberHistory target = injection.random().oneOf(targets);
+        boolean isNamed = injection.random().happens(NAMED_PER_MILLE);
         String to = isNamed ? target.machine().toString() : "any member";
-        happenings.happened(asked, "is asked to transfer leadership to " + to);
+        listener.happened(asked, "is asked to transfer leadership to " + to);
         cluster.administration().transfer(asked, isNamed ? target : null);
         return true;
     }
 
     /** May isolate the asked member, so that its request fails, or the removed member, so that it is not notified. */
-    private boolean remove(Strike strike) {
-        Machine victim = strike.victim(running(), cluster.leader());
+    private boolean remove(Injection injection) {
+        Machine victim = injection.victim(running(), cluster.leader());
         List<Machine> others =
                 running().stream().filter(machine -> machine != victim).toList();
-        if (victim == null || others.isEmpty() || !cluster.margin().mayLeave(victim)) {
+        if (victim == null || others.isEmpty() || !cluster.quorumGuard().mayLeave(victim)) {
             return false;
         }
-        Machine asked = Objects.requireNonNull(strike.victim(others, cluster.leader()));
-        happenings.happened(asked, "is asked to remove " + victim);
-        if (strike.dice().happens(UNHEARD_PER_MILLE)) {
-            network.cutOff(strike.dice().nextBoolean() ? asked : victim, strike.lastsNanos());
+        Machine asked = Objects.requireNonNull(injection.victim(others, cluster.leader()));
+        listener.happened(asked, "is asked to remove " + victim);
+        if (injection.random().happens(ISOLATED_PER_MILLE)) {
+            network.cutOff(injection.random().nextBoolean() ? asked : victim, injection.lastsNanos());
         }
         cluster.expel(victim, asked);
-        crashInTheMidst(strike, asked);
+        maybeCrashDuringChange(injection, asked);
         return true;
     }
 
     /** Sometimes crashes a participant in a change, or the leader, before the change completes. */
-    private void crashInTheMidst(Strike strike, Machine partaker) {
-        if (strike.dice().happens(CRASHED_PER_MILLE)) {
-            boolean isLeader = strike.dice().nextBoolean();
-            long afterNanos = strike.dice().skewed(MIDST_NANOS / 100, MIDST_NANOS);
-            processes.crashAfter(afterNanos, strike, () -> isLeader ? cluster.leader() : partaker);
+    private void maybeCrashDuringChange(Injection injection, Machine participant) {
+        if (injection.random().happens(CRASHED_PER_MILLE)) {
+            boolean isLeader = injection.random().nextBoolean();
+            long afterNanos = injection.random().skewed(CHANGE_NANOS / 100, CHANGE_NANOS);
+            processes.crashAfter(afterNanos, injection, () -> isLeader ? cluster.leader() : participant);
         }
     }
 
     /** Demotes some voters, promotes some replicas and possibly removes one member, all in one change. */
-    private boolean reconfigure(Strike strike) {
+    private boolean reconfigure(Injection injection) {
         Machine leader = cluster.leader();
         MemberHistory leading = leader == null ? null : history.on(leader);
         if (leading == null) {
@@ -193,32 +193,32 @@ final class MembershipFaults {
         }
         ConfigurationAt current = leading.core().configuration();
         Draft draft = new Draft(current.configuration());
-        running().forEach(machine -> draft.add(machine, strike.dice().nextInt(4)));
+        running().forEach(machine -> draft.add(machine, injection.random().nextInt(4)));
         List<Machine> others =
                 running().stream().filter(machine -> machine != draft.victim).toList();
-        Machine asked = strike.victim(others, leader);
+        Machine asked = injection.victim(others, leader);
         if (asked == null
                 || draft.changes.isEmpty()
-                || !cluster.margin().mayChange(draft.victim, draft.demoted, draft.promoted)
+                || !cluster.quorumGuard().mayChange(draft.victim, draft.demoted, draft.promoted)
                 || !mayGoAlone(draft.victim)) {
             return false;
         }
-        long basedOn = strike.dice().happens(BOUND_PER_MILLE) ? current.index() : 0;
-        boolean isForced = strike.dice().happens(FORCED_PER_MILLE);
-        happenings.happened(asked, "is asked for " + draft.changes);
-        if (strike.dice().happens(UNHEARD_PER_MILLE)) {
-            boolean isVictim = draft.victim != null && strike.dice().nextBoolean();
-            network.cutOff(isVictim ? Objects.requireNonNull(draft.victim) : asked, strike.lastsNanos());
+        long basedOn = injection.random().happens(BOUND_PER_MILLE) ? current.index() : 0;
+        boolean isForced = injection.random().happens(FORCED_PER_MILLE);
+        listener.happened(asked, "is asked for " + draft.changes);
+        if (injection.random().happens(ISOLATED_PER_MILLE)) {
+            boolean isVictim = draft.victim != null && injection.random().nextBoolean();
+            network.cutOff(isVictim ? Objects.requireNonNull(draft.victim) : asked, injection.lastsNanos());
         }
         Reconfiguration wanted = new Reconfiguration(basedOn, draft.changes, isForced);
         cluster.reconfigure(asked, wanted, draft.demoted, draft.victim);
-        crashInTheMidst(strike, asked);
+        maybeCrashDuringChange(injection, asked);
         return true;
     }
 
     /** If the asked member dies before the change is made, the member to be removed leaves alone; that must be safe. */
     private boolean mayGoAlone(@Nullable Machine victim) {
-        return victim == null || cluster.margin().mayLeave(victim);
+        return victim == null || cluster.quorumGuard().mayLeave(victim);
     }
 
     /** A reconfiguration request under construction. */
@@ -238,17 +238,17 @@ final class MembershipFaults {
         /**
          * Possibly adds a change for this machine.
          *
-         * @param luck a random number from 0 to 3 that selects the change
+         * @param randomValue a random number from 0 to 3 that selects the change
          */
-        void add(Machine machine, int luck) {
+        void add(Machine machine, int randomValue) {
             MemberId member = Objects.requireNonNull(machine.member()).self().id();
-            if (current.isReplica(member) && luck != 0) {
+            if (current.isReplica(member) && randomValue != 0) {
                 changes.add(new Change.Promote(member));
                 promoted.add(current.server(member).orElseThrow());
-            } else if (current.isVoter(member) && luck == 0) {
+            } else if (current.isVoter(member) && randomValue == 0) {
                 changes.add(new Change.Demote(member));
                 demoted.add(machine);
-            } else if (current.isVoter(member) && luck == 1 && victim == null) {
+            } else if (current.isVoter(member) && randomValue == 1 && victim == null) {
                 changes.add(new Change.Remove(member));
                 victim = machine;
             }
@@ -256,32 +256,32 @@ final class MembershipFaults {
     }
 
     /** Removes a member that is permanently down, crashing one first if there is none. */
-    private boolean removeDead(Strike strike) {
+    private boolean removeDead(Injection injection) {
         List<MemberId> lost = new ArrayList<>(cluster.administration().lost());
         if (lost.isEmpty()) {
-            Machine victim = strike.victim(running(), cluster.leader());
+            Machine victim = injection.victim(running(), cluster.leader());
             MemberHistory member = victim == null ? null : history.on(victim);
-            if (victim == null || member == null || !cluster.margin().maySpare(victim)) {
+            if (victim == null || member == null || !cluster.quorumGuard().mayLoseData(victim)) {
                 return false;
             }
-            happenings.happened(victim, "crashes permanently");
-            cluster.bury(victim);
+            listener.happened(victim, "crashes permanently");
+            cluster.crashPermanently(victim);
             lost.add(member.id());
         }
         List<Machine> running = running();
         if (running.isEmpty()) {
             return false;
         }
-        Machine asked = strike.dice().oneOf(running);
-        MemberId victim = strike.dice().oneOf(lost);
-        happenings.happened(asked, "is asked to remove " + victim.brief());
+        Machine asked = injection.random().oneOf(running);
+        MemberId victim = injection.random().oneOf(lost);
+        listener.happened(asked, "is asked to remove " + victim.brief());
         cluster.administration().remove(asked, victim);
         return true;
     }
 
     private List<Machine> running() {
         return cluster.running().stream()
-                .filter(machine -> cluster.standings().get(machine) == Standing.MEMBER)
+                .filter(machine -> cluster.memberships().get(machine) == MembershipStatus.MEMBER)
                 .toList();
     }
 }

@@ -19,57 +19,57 @@ final class NetworkFaults {
 
     private final World world;
     private final Cluster cluster;
-    private final Happenings happenings;
+    private final FaultListener listener;
 
     /** The faults that are currently cutting each one-way link. */
-    private final Map<Way, Set<Long>> cuts = new LinkedHashMap<>();
+    private final Map<Link, Set<Long>> cuts = new LinkedHashMap<>();
 
     private long lastCut;
     private PacketFaults packets = PacketFaults.NONE;
     private long lastPackets;
     private boolean isOver;
 
-    private record Way(String from, String to) {}
+    private record Link(String from, String to) {}
 
-    NetworkFaults(World world, Cluster cluster, Happenings happenings) {
+    NetworkFaults(World world, Cluster cluster, FaultListener listener) {
         this.world = world;
         this.cluster = cluster;
-        this.happenings = happenings;
+        this.listener = listener;
     }
 
-    boolean strike(Strike strike) {
-        boolean areMembers = strike.kind() == FaultKind.CHAIN;
+    boolean inject(Injection injection) {
+        boolean areMembers = injection.kind() == FaultKind.CHAIN;
         List<Machine> machines = new ArrayList<>(areMembers ? cluster.running() : cluster.everybody());
         if (machines.size() < 2) {
             return false;
         }
-        return switch (strike.kind()) {
-            case PARTITION -> partition(strike, machines);
-            case ISOLATION -> isolation(strike, machines);
-            case ONE_WAY -> oneWay(strike, machines);
-            case CHAIN -> chain(strike, machines);
-            case FLAPPING -> flapping(strike, machines);
-            case BROKEN_CONNECTIONS -> broken(strike, machines);
-            case LOSS, REPETITION, REORDERING, SLOW_NETWORK -> packets(strike);
-            default -> throw new IllegalArgumentException(strike.kind() + " is not a network fault.");
+        return switch (injection.kind()) {
+            case PARTITION -> partition(injection, machines);
+            case ISOLATION -> isolation(injection, machines);
+            case ONE_WAY -> oneWay(injection, machines);
+            case CHAIN -> chain(injection, machines);
+            case FLAPPING -> flapping(injection, machines);
+            case BROKEN_CONNECTIONS -> broken(injection, machines);
+            case LOSS, REPETITION, REORDERING, SLOW_NETWORK -> packets(injection);
+            default -> throw new IllegalArgumentException(injection.kind() + " is not a network fault.");
         };
     }
 
-    private boolean partition(Strike strike, List<Machine> machines) {
-        int groups = strike.dice().happens(200) ? 3 : 2;
+    private boolean partition(Injection injection, List<Machine> machines) {
+        int groups = injection.random().happens(200) ? 3 : 2;
         int[] group = new int[machines.size()];
         for (int i = 0; i < group.length; i++) {
-            group[i] = strike.dice().nextInt(groups);
+            group[i] = injection.random().nextInt(groups);
         }
-        List<Way> ways = new ArrayList<>();
+        List<Link> links = new ArrayList<>();
         for (int i = 0; i < group.length; i++) {
             for (int j = 0; j < group.length; j++) {
                 if (group[i] != group[j]) {
-                    ways.add(way(machines.get(i), machines.get(j)));
+                    links.add(link(machines.get(i), machines.get(j)));
                 }
             }
         }
-        return cutFor(strike.lastsNanos(), ways, null, "partition " + groups(machines, group));
+        return cutFor(injection.lastsNanos(), links, null, "partition " + groups(machines, group));
     }
 
     private static String groups(List<Machine> machines, int[] group) {
@@ -80,84 +80,83 @@ final class NetworkFaults {
         return String.join(" | ", sides.values().stream().map(Object::toString).toList());
     }
 
-    private boolean isolation(Strike strike, List<Machine> machines) {
-        Machine victim = strike.victim(machines, cluster.leader());
-        return victim != null && cutOff(victim, strike.lastsNanos());
+    private boolean isolation(Injection injection, List<Machine> machines) {
+        Machine victim = injection.victim(machines, cluster.leader());
+        return victim != null && cutOff(victim, injection.lastsNanos());
     }
 
     /** Isolates a machine from all others for the given time. */
     boolean cutOff(Machine victim, long nanos) {
-        List<Way> ways = new ArrayList<>();
+        List<Link> links = new ArrayList<>();
         for (Machine other : cluster.everybody()) {
             if (other != victim) {
-                ways.add(way(victim, other));
-                ways.add(way(other, victim));
+                links.add(link(victim, other));
+                links.add(link(other, victim));
             }
         }
-        return cutFor(nanos, ways, victim, "is isolated");
+        return cutFor(nanos, links, victim, "isolated");
     }
 
-    private boolean oneWay(Strike strike, List<Machine> machines) {
-        Machine from = strike.victim(machines, cluster.leader());
+    private boolean oneWay(Injection injection, List<Machine> machines) {
+        Machine from = injection.victim(machines, cluster.leader());
         machines.remove(from);
-        Machine to = strike.dice().oneOf(machines);
+        Machine to = injection.random().oneOf(machines);
         if (from == null) {
             return false;
         }
-        boolean outward = strike.dice().nextBoolean();
-        Way way = outward ? way(from, to) : way(to, from);
-        return cutFor(strike.lastsNanos(), List.of(way), from, "link from " + way.from() + " to " + way.to()
-                + " is cut");
+        boolean outward = injection.random().nextBoolean();
+        Link link = outward ? link(from, to) : link(to, from);
+        return cutFor(injection.lastsNanos(), List.of(link), from, "one-way cut from " + link.from() + " to " + link.to());
     }
 
-    private boolean chain(Strike strike, List<Machine> machines) {
+    private boolean chain(Injection injection, List<Machine> machines) {
         List<Machine> row = new ArrayList<>();
         while (!machines.isEmpty()) {
-            row.add(machines.remove(strike.dice().nextInt(machines.size())));
+            row.add(machines.remove(injection.random().nextInt(machines.size())));
         }
-        List<Way> ways = new ArrayList<>();
+        List<Link> links = new ArrayList<>();
         for (int i = 0; i < row.size(); i++) {
             for (int j = 0; j < row.size(); j++) {
                 if (Math.abs(i - j) > 1) {
-                    ways.add(way(row.get(i), row.get(j)));
+                    links.add(link(row.get(i), row.get(j)));
                 }
             }
         }
-        return cutFor(strike.lastsNanos(), ways, null, "chain " + row);
+        return cutFor(injection.lastsNanos(), links, null, "chain " + row);
     }
 
-    private boolean flapping(Strike strike, List<Machine> machines) {
-        Machine a = strike.victim(machines, cluster.leader());
+    private boolean flapping(Injection injection, List<Machine> machines) {
+        Machine a = injection.victim(machines, cluster.leader());
         machines.remove(a);
-        Machine b = strike.dice().oneOf(machines);
+        Machine b = injection.random().oneOf(machines);
         if (a == null) {
             return false;
         }
-        List<Way> ways = List.of(way(a, b), way(b, a));
-        long halfNanos = strike.dice().skewed(FLAP_NANOS / 20, FLAP_NANOS);
-        for (long at = 0; at < strike.lastsNanos(); at += 2 * halfNanos) {
-            world.time().schedule(at, () -> cutFor(halfNanos, ways, a, "link to " + b + " flaps"));
+        List<Link> links = List.of(link(a, b), link(b, a));
+        long halfNanos = injection.random().skewed(FLAP_NANOS / 20, FLAP_NANOS);
+        for (long at = 0; at < injection.lastsNanos(); at += 2 * halfNanos) {
+            world.time().schedule(at, () -> cutFor(halfNanos, links, a, "flapping link to " + b));
         }
         return true;
     }
 
-    private boolean broken(Strike strike, List<Machine> machines) {
-        Machine a = strike.victim(machines, cluster.leader());
+    private boolean broken(Injection injection, List<Machine> machines) {
+        Machine a = injection.victim(machines, cluster.leader());
         machines.remove(a);
-        Machine b = strike.dice().oneOf(machines);
+        Machine b = injection.random().oneOf(machines);
         if (a == null) {
             return false;
         }
         world.network().breakConnections(a.host(), b.host());
-        happenings.happened(a, "connections to " + b + " break");
+        listener.happened(a, "connections to " + b + " break");
         return true;
     }
 
-    private boolean packets(Strike strike) {
-        int perMille = (int) strike.dice().skewed(10, 300);
-        int slowness = (int) strike.dice().skewed(2, 40);
+    private boolean packets(Injection injection) {
+        int perMille = (int) injection.random().skewed(10, 300);
+        int slowness = (int) injection.random().skewed(2, 40);
         PacketFaults now = packets;
-        packets = switch (strike.kind()) {
+        packets = switch (injection.kind()) {
             case LOSS -> new PacketFaults(perMille, now.repeatedPerMille(), now.latePerMille(), now.slowness());
             case REPETITION -> new PacketFaults(now.lostPerMille(), perMille, now.latePerMille(), now.slowness());
             case REORDERING -> new PacketFaults(now.lostPerMille(), now.repeatedPerMille(), perMille, now.slowness());
@@ -165,9 +164,9 @@ final class NetworkFaults {
         };
         world.network().packetFaults(packets);
         long mine = ++lastPackets;
-        long number = happenings.began(null, strike.kind() + " " + packets);
-        world.time().schedule(strike.lastsNanos(), () -> {
-            happenings.ended(number);
+        long number = listener.began(null, injection.kind() + " " + packets);
+        world.time().schedule(injection.lastsNanos(), () -> {
+            listener.ended(number);
             if (lastPackets == mine) {
                 packets = PacketFaults.NONE;
                 world.network().packetFaults(packets);
@@ -176,32 +175,32 @@ final class NetworkFaults {
         return true;
     }
 
-    private static Way way(Machine from, Machine to) {
-        return new Way(from.host(), to.host());
+    private static Link link(Machine from, Machine to) {
+        return new Link(from.host(), to.host());
     }
 
-    private boolean cutFor(long nanos, List<Way> ways, @Nullable Machine machine, String what) {
-        if (ways.isEmpty() || isOver) {
+    private boolean cutFor(long nanos, List<Link> links, @Nullable Machine machine, String what) {
+        if (links.isEmpty() || isOver) {
             return false;
         }
         long cut = ++lastCut;
-        for (Way way : ways) {
-            cuts.computeIfAbsent(way, w -> new LinkedHashSet<>()).add(cut);
-            world.network().cut(way.from(), way.to());
+        for (Link link : links) {
+            cuts.computeIfAbsent(link, w -> new LinkedHashSet<>()).add(cut);
+            world.network().cut(link.from(), link.to());
         }
-        long number = happenings.began(machine, what);
+        long number = listener.began(machine, what);
         world.time().schedule(nanos, () -> {
-            happenings.ended(number);
-            ways.forEach(way -> heal(way, cut));
+            listener.ended(number);
+            links.forEach(link -> heal(link, cut));
         });
         return true;
     }
 
-    private void heal(Way way, long cut) {
-        Set<Long> left = cuts.get(way);
+    private void heal(Link link, long cut) {
+        Set<Long> left = cuts.get(link);
         if (left != null && left.remove(cut) && left.isEmpty()) {
-            cuts.remove(way);
-            world.network().heal(way.from(), way.to());
+            cuts.remove(link);
+            world.network().heal(link.from(), link.to());
         }
     }
 

@@ -19,20 +19,20 @@ final class ProcessFaults implements Observer {
     private static final int CLOCK_PERCENT = 20;
 
     /** A drift at which leases remain safe: any two clocks differ by less than 10%. */
-    private static final int SOUND_CLOCK_PERCENT = 4;
+    private static final int RELIABLE_CLOCK_PERCENT = 4;
 
     /** At this slowdown factor, each task takes up to 10 ms. */
     private static final int MOST_SLOWNESS = 200;
 
     private final World world;
     private final Cluster cluster;
-    private final Happenings happenings;
+    private final FaultListener listener;
     private final BooleanSupplier isOver;
 
-    private final boolean areClocksSound;
+    private final boolean areClocksReliable;
 
     /** Faults that are waiting for a snapshot installation. */
-    private final ArrayDeque<Strike> atInstalls = new ArrayDeque<>();
+    private final ArrayDeque<Injection> atInstalls = new ArrayDeque<>();
 
     /** The number of disk operations in a snapshot installation. */
     private static final int INSTALL_OPERATIONS = 12;
@@ -41,121 +41,121 @@ final class ProcessFaults implements Observer {
      * Creates the injector.
      *
      * @param isOver whether fault injection has ended
-     * @param areClocksSound whether clocks must stay accurate enough for leases: no jumps, and only slight drift
+     * @param areClocksReliable whether clocks must stay accurate enough for leases: no jumps, and only slight drift
      */
-    ProcessFaults(World world, Cluster cluster, Happenings happenings, BooleanSupplier isOver, boolean areClocksSound) {
+    ProcessFaults(World world, Cluster cluster, FaultListener listener, BooleanSupplier isOver, boolean areClocksReliable) {
         this.isOver = isOver;
-        this.areClocksSound = areClocksSound;
+        this.areClocksReliable = areClocksReliable;
         this.world = world;
         this.cluster = cluster;
-        this.happenings = happenings;
+        this.listener = listener;
     }
 
     @Override
     public void ready(MemberHistory member, Ready ready) {
         Ready.Persist persist = ready.persist();
         if (persist != null && persist.restart() != null && !isOver.getAsBoolean()) {
-            Strike strike = atInstalls.poll();
-            if (strike != null) {
+            Injection injection = atInstalls.poll();
+            if (injection != null) {
                 Machine victim = member.machine();
-                victim.disk().dieAtOperation(1 + strike.dice().nextInt(INSTALL_OPERATIONS));
-                happenings.happened(victim, "will crash while installing a snapshot");
-                comesBack(strike, victim);
+                victim.disk().dieAtOperation(1 + injection.random().nextInt(INSTALL_OPERATIONS));
+                listener.happened(victim, "will crash while installing a snapshot");
+                scheduleRestart(injection, victim);
             }
         }
     }
 
-    boolean strike(Strike strike) {
-        if (strike.kind() == FaultKind.CRASH_IN_INSTALL) {
-            return atInstalls.add(strike);
+    boolean inject(Injection injection) {
+        if (injection.kind() == FaultKind.CRASH_IN_INSTALL) {
+            return atInstalls.add(injection);
         }
-        boolean mayBeClient = strike.kind() == FaultKind.PAUSE || strike.kind() == FaultKind.SLOW_PROCESSOR;
-        Machine victim = strike.victim(mayBeClient ? cluster.everybody() : cluster.running(), cluster.leader());
+        boolean mayBeClient = injection.kind() == FaultKind.PAUSE || injection.kind() == FaultKind.SLOW_PROCESSOR;
+        Machine victim = injection.victim(mayBeClient ? cluster.everybody() : cluster.running(), cluster.leader());
         if (victim == null) {
             return false;
         }
-        switch (strike.kind()) {
-            case CRASH -> crash(strike, victim);
-            case CRASH_IN_WRITE -> crashInWrite(strike, victim);
+        switch (injection.kind()) {
+            case CRASH -> crash(injection, victim);
+            case CRASH_IN_WRITE -> crashInWrite(injection, victim);
             case KILL -> {
-                happenings.happened(victim, "is killed");
+                listener.happened(victim, "is killed");
                 victim.kill();
-                comesBack(strike, victim);
+                scheduleRestart(injection, victim);
             }
-            case BLACKOUT -> blackout(strike);
+            case BLACKOUT -> blackout(injection);
             case PAUSE -> {
-                victim.pauseFor(strike.lastsNanos());
-                lasting(strike, victim, "is paused");
+                victim.pauseFor(injection.lastsNanos());
+                lasting(injection, victim, "paused");
             }
             case SLOW_PROCESSOR -> {
-                victim.slowBy((int) strike.dice().skewed(2, MOST_SLOWNESS));
-                lasting(strike, victim, "is slow");
-                world.time().schedule(strike.lastsNanos(), () -> victim.slowBy(1));
+                victim.slowBy((int) injection.random().skewed(2, MOST_SLOWNESS));
+                lasting(injection, victim, "slow CPU");
+                world.time().schedule(injection.lastsNanos(), () -> victim.slowBy(1));
             }
-            case CLOCK_DRIFT -> drift(strike, victim);
+            case CLOCK_DRIFT -> drift(injection, victim);
             case CLOCK_JUMP -> {
-                if (areClocksSound) {
+                if (areClocksReliable) {
                     return false;
                 }
-                victim.leapClock(strike.lastsNanos());
-                happenings.happened(victim, "clock jumps by " + strike.lastsNanos() / 1_000_000 + " ms");
+                victim.jumpClock(injection.lastsNanos());
+                listener.happened(victim, "clock jumps by " + injection.lastsNanos() / 1_000_000 + " ms");
             }
-            default -> throw new IllegalArgumentException(strike.kind() + " is not a process fault.");
+            default -> throw new IllegalArgumentException(injection.kind() + " is not a process fault.");
         }
         return true;
     }
 
-    private void crash(Strike strike, Machine victim) {
-        happenings.happened(victim, "crashes");
+    private void crash(Injection injection, Machine victim) {
+        listener.happened(victim, "crashes");
         victim.crash();
-        comesBack(strike, victim);
+        scheduleRestart(injection, victim);
     }
 
     /** After a delay, crashes the machine that the supplier then returns, if its member is still running. */
-    void crashAfter(long nanos, Strike strike, Supplier<@Nullable Machine> victim) {
+    void crashAfter(long nanos, Injection injection, Supplier<@Nullable Machine> victim) {
         world.time().schedule(nanos, () -> {
             Machine now = victim.get();
             if (!isOver.getAsBoolean() && now != null && now.member() != null) {
-                crash(strike, now);
+                crash(injection, now);
             }
         });
     }
 
     /** Crashes the machine at one of its next disk operations, which may be left half done. */
-    private void crashInWrite(Strike strike, Machine victim) {
-        victim.disk().dieAtOperation(1 + strike.dice().nextInt(8));
-        happenings.happened(victim, "will crash in a write");
-        comesBack(strike, victim);
+    private void crashInWrite(Injection injection, Machine victim) {
+        victim.disk().dieAtOperation(1 + injection.random().nextInt(8));
+        listener.happened(victim, "will crash in a write");
+        scheduleRestart(injection, victim);
     }
 
-    private void blackout(Strike strike) {
+    private void blackout(Injection injection) {
         List<Machine> all = new ArrayList<>(cluster.running());
         for (Machine machine : all) {
-            happenings.happened(machine, "crashes in a blackout");
+            listener.happened(machine, "crashes in a blackout");
             machine.crash();
         }
         for (Machine machine : all) {
-            Strike alone = new Strike(
-                    strike.kind(), strike.lastsNanos() + strike.dice().nextLong(500_000_000), strike.dice());
-            comesBack(alone, machine);
+            Injection alone = new Injection(
+                    injection.kind(), injection.lastsNanos() + injection.random().nextLong(500_000_000), injection.random());
+            scheduleRestart(alone, machine);
         }
     }
 
-    private void drift(Strike strike, Machine victim) {
-        int most = areClocksSound ? SOUND_CLOCK_PERCENT : CLOCK_PERCENT;
-        double rate = 1 + strike.dice().nextInt(-most, most + 1) / 100.0;
+    private void drift(Injection injection, Machine victim) {
+        int most = areClocksReliable ? RELIABLE_CLOCK_PERCENT : CLOCK_PERCENT;
+        double rate = 1 + injection.random().nextInt(-most, most + 1) / 100.0;
         victim.runClockAt(rate);
-        lasting(strike, victim, "clock runs at " + rate);
-        world.time().schedule(strike.lastsNanos(), () -> victim.runClockAt(1));
+        lasting(injection, victim, "clock runs at " + rate);
+        world.time().schedule(injection.lastsNanos(), () -> victim.runClockAt(1));
     }
 
-    private void lasting(Strike strike, Machine victim, String what) {
-        long number = happenings.began(victim, what);
-        world.time().schedule(strike.lastsNanos(), () -> happenings.ended(number));
+    private void lasting(Injection injection, Machine victim, String what) {
+        long number = listener.began(victim, what);
+        world.time().schedule(injection.lastsNanos(), () -> listener.ended(number));
     }
 
-    void comesBack(Strike strike, Machine victim) {
-        world.time().schedule(strike.lastsNanos(), () -> {
+    void scheduleRestart(Injection injection, Machine victim) {
+        world.time().schedule(injection.lastsNanos(), () -> {
             if (victim.member() == null) {
                 cluster.start(victim);
             }

@@ -92,14 +92,14 @@ public final class ClusterHistory {
     }
 
     /** Records a log repair. The log is as it was before, except that uncommitted entries may now be a leader's. */
-    public void mended(Machine machine) {
+    public void repaired(Machine machine) {
         MemberHistory member = on(machine);
         if (member != null) {
             int same = Math.min(member.durable.size(), committed.size());
             while (same > 0 && !member.durable.get(same - 1).equals(committed.get(same - 1))) {
                 same--;
             }
-            member.cutsUnderWay.add(same + 1L);
+            member.pendingTruncations.add(same + 1L);
         }
     }
 
@@ -112,19 +112,19 @@ public final class ClusterHistory {
     }
 
     /** Records an online repair: data was either restored, or discarded because a snapshot covers it. */
-    public void mendedInUse(Machine machine) {
+    public void repairedOnline(Machine machine) {
         MemberHistory member = on(machine);
         if (member == null || member.store == null) {
             return;
         }
         SnapshotStore.Snapshot snapshot = member.store.snapshots().current();
         if (snapshot != null && snapshot.point().index() == member.store.baseIndex()) { // as after discarding
-            member.givenUpIndex = Math.max(member.givenUpIndex, snapshot.point().index());
+            member.discardedIndex = Math.max(member.discardedIndex, snapshot.point().index());
         }
     }
 
     /** Records that the machine no longer has corrupt data. */
-    public void isWhole(Machine machine) {
+    public void markIntact(Machine machine) {
         suspects.remove(machine);
     }
 
@@ -160,7 +160,7 @@ public final class ClusterHistory {
 
     /** Returns an observer that records the actions of this machine's member. */
     public CoreObserver witness(Machine machine) {
-        return new MemberWitness(machine);
+        return new ProcessObserver(machine);
     }
 
     private void tell(Consumer<Observer> news) {
@@ -174,14 +174,14 @@ public final class ClusterHistory {
     }
 
     /** Records the actions of one member process. */
-    private final class MemberWitness implements CoreObserver {
+    private final class ProcessObserver implements CoreObserver {
         private final Machine machine;
         private @Nullable MemberHistory known;
 
         /** Corruption that an earlier process left unrepaired, or null if none was encountered. */
-        private @Nullable CorruptLogException givenUp;
+        private @Nullable CorruptLogException discardedCorruption;
 
-        MemberWitness(Machine machine) {
+        ProcessObserver(Machine machine) {
             this.machine = machine;
         }
 
@@ -207,8 +207,8 @@ public final class ClusterHistory {
             member.durable.clear();
             member.durable.addAll(found);
             member.durableHardState = hardState;
-            member.cutsUnderWay.clear();
-            member.writesBeginAnew();
+            member.pendingTruncations.clear();
+            member.resetWriteMarks();
             member.reportedCommit = core.commitIndex();
             member.applied = 0;
             member.hasLed = false;
@@ -260,7 +260,7 @@ public final class ClusterHistory {
             try {
                 return store.read(index, index, Integer.MAX_VALUE).get(0);
             } catch (IOException unreadable) {
-                if (!member.isDamaged() && !suspects.contains(machine) && !isGivenUp(unreadable, index, member)) {
+                if (!member.isDamaged() && !suspects.contains(machine) && !isDiscarded(unreadable, index, member)) {
                     onViolation.accept(
                             new Violation("DurableIsFound", member + " cannot read back entry " + index, unreadable));
                 }
@@ -272,14 +272,14 @@ public final class ClusterHistory {
         }
 
         /** Discarded corruption also blocks reads of later entries, until the member has examined that segment. */
-        private boolean isGivenUp(IOException unreadable, long index, MemberHistory member) {
+        private boolean isDiscarded(IOException unreadable, long index, MemberHistory member) {
             if (!(unreadable instanceof CorruptLogException damage)) {
                 return false;
             }
-            if (index <= member.givenUpIndex) {
-                givenUp = damage;
+            if (index <= member.discardedIndex) {
+                discardedCorruption = damage;
             }
-            return givenUp != null && givenUp.file().equals(damage.file()) && givenUp.offset() == damage.offset();
+            return discardedCorruption != null && discardedCorruption.file().equals(damage.file()) && discardedCorruption.offset() == damage.offset();
         }
 
         @Override
@@ -324,11 +324,11 @@ public final class ClusterHistory {
                 if (restart != null) {
                     member.durable.clear();
                     member.durable.addAll(prefix(member, restart.index()));
-                    member.cutsUnderWay.remove(0);
+                    member.pendingTruncations.remove(0);
                 }
                 MemberHistory.append(persist, member.durable);
                 if (persist.truncateFrom() != 0) {
-                    member.cutsUnderWay.remove(0);
+                    member.pendingTruncations.remove(0);
                 }
                 HardState hardState = persist.hardState();
                 member.durableHardState = hardState == null ? member.durableHardState : hardState;

@@ -30,7 +30,7 @@ public final class MemberHistory {
     final List<LogEntry> log = new ArrayList<>();
 
     /** The entries that the last {@link Ready.Persist} truncated. */
-    private List<LogEntry> justCut = List.of();
+    private List<LogEntry> lastTruncated = List.of();
 
     /** The configuration entries in {@link #log}. */
     private final ArrayDeque<LogEntry> configurations = new ArrayDeque<>();
@@ -50,7 +50,7 @@ public final class MemberHistory {
      * The start indexes of requested truncations that may not be durable yet. After a crash, each may or may not have
      * happened.
      */
-    final List<Long> cutsUnderWay = new ArrayList<>();
+    final List<Long> pendingTruncations = new ArrayList<>();
 
     HardState durableHardState = HardState.INITIAL;
 
@@ -84,7 +84,7 @@ public final class MemberHistory {
     boolean damaged;
 
     /** The index up to which the last repair discarded the log. The corrupt data may still be on disk. */
-    long givenUpIndex;
+    long discardedIndex;
 
     /**
      * Whether the stored term and vote were lost. The member restarts with new ones, and its votes for itself no longer
@@ -132,7 +132,7 @@ public final class MemberHistory {
     }
 
     /** Returns an entry's term from the Raft core, or from the history if it was compacted. The member must be up. */
-    public long termInItsRules(long index) {
+    public long termInCore(long index) {
         boolean isDropped = index > 0 && index < core().baseIndex();
         return isDropped ? log.get((int) index - 1).term() : index == 0 ? 0 : core().termAt(index);
     }
@@ -167,8 +167,8 @@ public final class MemberHistory {
     }
 
     /** Returns the entries that the last {@link Ready.Persist} truncated. */
-    public List<LogEntry> justCut() {
-        return justCut;
+    public List<LogEntry> lastTruncated() {
+        return lastTruncated;
     }
 
     /** Returns the entries that the store has reported durable, across restarts. */
@@ -179,7 +179,7 @@ public final class MemberHistory {
     /** Returns how much of {@link #durable} must survive a crash now: all but what a pending truncation may remove. */
     public long firmIndex() {
         long firm = durable.size();
-        for (long cut : cutsUnderWay) {
+        for (long cut : pendingTruncations) {
             firm = Math.min(firm, cut - 1);
         }
         return firm;
@@ -195,7 +195,7 @@ public final class MemberHistory {
         durableBeforeLast = durable.size();
     }
 
-    void writesBeginAnew() {
+    void resetWriteMarks() {
         markedIndex = 0;
         durableBeforeLast = 0;
     }
@@ -242,11 +242,11 @@ public final class MemberHistory {
             return;
         }
         if (persist.restart() == null) {
-            justCut = List.of();
+            lastTruncated = List.of();
         }
         if (persist.truncateFrom() != 0) {
-            justCut = List.copyOf(log.subList((int) persist.truncateFrom() - 1, log.size()));
-            cutsUnderWay.add(persist.truncateFrom());
+            lastTruncated = List.copyOf(log.subList((int) persist.truncateFrom() - 1, log.size()));
+            pendingTruncations.add(persist.truncateFrom());
             while (!configurations.isEmpty() && configurations.getLast().index() >= persist.truncateFrom()) {
                 configurations.removeLast();
             }
@@ -261,8 +261,8 @@ public final class MemberHistory {
         while (same < log.size() && same < covered.size() && log.get(same).equals(covered.get(same))) {
             same++;
         }
-        justCut = List.copyOf(log.subList(same, log.size()));
-        cutsUnderWay.add(same + 1L);
+        lastTruncated = List.copyOf(log.subList(same, log.size()));
+        pendingTruncations.add(same + 1L);
         begin(covered);
     }
 

@@ -56,7 +56,7 @@ final class CommitNeverFalls extends Invariant {
                 before,
                 restart);
         if (persist != null && (persist.truncateFrom() != 0 || restart != null)) {
-            member.justCut().forEach(entry -> cutsNothingCommitted(member, entry));
+            member.lastTruncated().forEach(entry -> truncatesNothingCommitted(member, entry));
         }
     }
 
@@ -65,7 +65,7 @@ final class CommitNeverFalls extends Invariant {
      * elsewhere (§3.6.2). If the member passed through several terms since its last Ready, the earliest may be
      * responsible.
      */
-    private void cutsNothingCommitted(MemberHistory member, LogEntry entry) {
+    private void truncatesNothingCommitted(MemberHistory member, LogEntry entry) {
         if (entry.index() <= history.committedIndex()) {
             int place = (int) entry.index() - 1;
             boolean isCommitted = entry.equals(history.committed().get(place));

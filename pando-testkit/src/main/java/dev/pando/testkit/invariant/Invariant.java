@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 abstract class Invariant implements Observer {
 
     /** Throws a violation unless the condition holds. The message is formatted only on failure. */
-    @SuppressWarnings("AnnotateFormatMethod") // the annotation is not among the dependencies
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
     final void check(boolean holds, String sentence, @Nullable Object... arguments) {
         if (!holds) {
             throw new Violation(getClass().getSimpleName(), sentence.formatted(arguments));

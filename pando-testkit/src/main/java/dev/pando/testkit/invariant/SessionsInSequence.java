@@ -2,7 +2,7 @@ package dev.pando.testkit.invariant;
 
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.testkit.history.Leases;
+import dev.pando.testkit.history.SessionDeadlines;
 import dev.pando.testkit.history.MemberHistory;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +17,7 @@ import java.util.Set;
 final class SessionsInSequence extends Invariant {
     private final Map<Long, Long> last = new HashMap<>();
     private final Set<Long> ofClients = new HashSet<>();
-    private final Leases leases = new Leases();
+    private final SessionDeadlines leases = new SessionDeadlines();
 
     @Override
     public void commits(MemberHistory member, LogEntry entry) {

@@ -39,11 +39,11 @@ final class Explanation<S> {
 
     Counterexample find() {
         Call stuck = firstStuck();
-        List<Call> told = toldBefore(answerOrder(stuck));
-        Search<S> before = searchOf(without(stuck, told));
+        List<Call> recorded = recordedBefore(answerOrder(stuck));
+        Search<S> before = searchOf(without(stuck, recorded));
         if (before.run() != Answer.OK) {
             // Other calls observed its effect; only its own response says that it did not take effect.
-            before = searchOf(told);
+            before = searchOf(recorded);
             before.run();
         }
         // Report the calls with their final outcomes, not those known at that moment.
@@ -64,7 +64,7 @@ final class Explanation<S> {
         while (tooMany - fine > 1) {
             int middle = (fine + tooMany) >>> 1;
             Answer answer =
-                    searchOf(toldBefore(answerOrder(answered.get(middle)) + 1)).run();
+                    searchOf(recordedBefore(answerOrder(answered.get(middle)) + 1)).run();
             if (answer == Answer.VIOLATION) {
                 tooMany = middle;
             } else {
@@ -75,23 +75,23 @@ final class Explanation<S> {
     }
 
     /** Returns the history as it was recorded before {@code order}. */
-    private List<Call> toldBefore(int order) {
-        List<Call> told = new ArrayList<>();
+    private List<Call> recordedBefore(int order) {
+        List<Call> recorded = new ArrayList<>();
         for (Call call : calls) {
             if (call.order() < order) {
                 boolean isOpen = call.outcome() instanceof Completed completed && completed.order() >= order;
-                told.add(isOpen ? call.with(Outcome.UNKNOWN) : call);
+                recorded.add(isOpen ? call.with(Outcome.UNKNOWN) : call);
             }
         }
-        return told;
+        return recorded;
     }
 
-    private static List<Call> without(Call call, List<Call> told) {
-        return told.stream().filter(other -> other.id() != call.id()).toList();
+    private static List<Call> without(Call call, List<Call> recorded) {
+        return recorded.stream().filter(other -> other.id() != call.id()).toList();
     }
 
-    private Search<S> searchOf(List<Call> told) {
-        return Linearizability.searchOf(told, model, limit);
+    private Search<S> searchOf(List<Call> recorded) {
+        return Linearizability.searchOf(recorded, model, limit);
     }
 
     private String sentence(List<Call> prefix, Call stuck, S state) {

@@ -27,19 +27,19 @@ public final class Shrinker {
 
     private final Function<SimulationOptions, SimulationResult> runner;
     private final int maxRuns;
-    private final BooleanSupplier mayGoOn;
+    private final BooleanSupplier mayContinue;
 
     /**
      * Creates a shrinker.
      *
      * @param runner runs the failing seed with the given options
      * @param maxRuns the maximum number of runs to try
-     * @param mayGoOn called before each run; once it returns false, the smallest failing run so far is the result
+     * @param mayContinue called before each run; once it returns false, the smallest failing run so far is the result
      */
-    public Shrinker(Function<SimulationOptions, SimulationResult> runner, int maxRuns, BooleanSupplier mayGoOn) {
+    public Shrinker(Function<SimulationOptions, SimulationResult> runner, int maxRuns, BooleanSupplier mayContinue) {
         this.runner = runner;
         this.maxRuns = maxRuns;
-        this.mayGoOn = mayGoOn;
+        this.mayContinue = mayContinue;
     }
 
     /**
@@ -53,7 +53,7 @@ public final class Shrinker {
             throw new IllegalArgumentException("Seed " + failing.seed() + " does not fail.");
         }
         Search search = new Search(options, failing, violation.what());
-        search.untilNothingHelps();
+        search.shrinkToFixedPoint();
         return new Shrunk(search.options, search.result, search.runs);
     }
 
@@ -77,7 +77,7 @@ public final class Shrinker {
          * Repeats until nothing shrinks, since one reduction can enable another. Reductions that speed up later runs
          * come first.
          */
-        void untilNothingHelps() {
+        void shrinkToFixedPoint() {
             SimulationOptions before;
             do {
                 before = options;
@@ -191,7 +191,7 @@ public final class Shrinker {
 
         /** Returns whether the smaller run fails the same check. If so, shrinking continues from that run. */
         private boolean fails(SimulationOptions smaller) {
-            if (runs >= maxRuns || tried.contains(smaller) || !mayGoOn.getAsBoolean()) {
+            if (runs >= maxRuns || tried.contains(smaller) || !mayContinue.getAsBoolean()) {
                 return false;
             }
             tried.add(smaller);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Detects rare situations that involve terms, votes and leaders. */
 final class ElectionSituations implements Observer {
     private final ClusterHistory history;
-    private final Reached reached;
+    private final SituationCounter reached;
     private final BooleanSupplier isPartitioned;
 
     /** Members that were leader when their process ended. */
@@ -25,7 +25,7 @@ final class ElectionSituations implements Observer {
     /** The latest TimeoutNow that a leader sent (§3.10), which gives the term and the target of the transfer. */
     private Message.@Nullable TimeoutNow ordered;
 
-    ElectionSituations(ClusterHistory history, Reached reached, BooleanSupplier isPartitioned) {
+    ElectionSituations(ClusterHistory history, SituationCounter reached, BooleanSupplier isPartitioned) {
         this.history = history;
         this.reached = reached;
         this.isPartitioned = isPartitioned;

@@ -7,7 +7,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
-import dev.pando.testkit.history.Leases;
+import dev.pando.testkit.history.SessionDeadlines;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
 import java.util.HashSet;
@@ -16,14 +16,14 @@ import java.util.Set;
 
 /** Detects rare situations that involve logs: lost writes, truncation and lagging followers. */
 final class LogSituations implements Observer {
-    private final Reached reached;
+    private final SituationCounter reached;
 
     /** Members whose log is about to be replaced by a snapshot. */
     private final Set<MemberHistory> installing = new HashSet<>();
 
-    private final Leases leases = new Leases();
+    private final SessionDeadlines leases = new SessionDeadlines();
 
-    LogSituations(Reached reached) {
+    LogSituations(SituationCounter reached) {
         this.reached = reached;
     }
 
@@ -39,7 +39,7 @@ final class LogSituations implements Observer {
         Ready.Persist persist = ready.persist();
         if (persist != null && persist.restart() != null) {
             reached.reached(Situation.SNAPSHOT_INSTALLED);
-            reached.reachedIf(!member.justCut().isEmpty(), Situation.INSTALLED_OVER_CONFLICT);
+            reached.reachedIf(!member.lastTruncated().isEmpty(), Situation.INSTALLED_OVER_CONFLICT);
             reached.reachedIf(member.durable().isEmpty(), Situation.JOINED_BY_SNAPSHOT);
             installing.add(member);
         }

@@ -15,7 +15,7 @@ import java.util.Map;
 /** Detects rare situations that involve membership changes. */
 final class MembershipSituations implements Observer {
     private final ClusterHistory history;
-    private final Reached reached;
+    private final SituationCounter reached;
 
     /** For each learner, the term of the committed entry that added it. */
     private final Map<MemberId, Long> learnerSince = new HashMap<>();
@@ -25,7 +25,7 @@ final class MembershipSituations implements Observer {
     /** The term in which the last committed configuration was appended. */
     private long lastTerm;
 
-    MembershipSituations(ClusterHistory history, Reached reached) {
+    MembershipSituations(ClusterHistory history, SituationCounter reached) {
         this.history = history;
         this.reached = reached;
     }

@@ -126,7 +126,7 @@ public enum Situation {
     private static final Set<Situation> OF_LISTENERS = EnumSet.of(LISTENER_FELL_BEHIND);
 
     /** Returns whether this situation can occur with the given use of the log. */
-    public boolean comesAboutWith(LogUse use) {
+    public boolean canOccurWith(LogUse use) {
         return switch (use) {
             case ANY -> true;
             case MACHINES -> !OF_LISTENERS.contains(this);

@@ -50,7 +50,7 @@ final class Json {
         return this;
     }
 
-    Json numbers(Numbers numbers) throws IOException {
+    Json numbers(LongList numbers) throws IOException {
         out.append('[');
         for (int i = 0; i < numbers.size(); i++) {
             if (i > 0) {

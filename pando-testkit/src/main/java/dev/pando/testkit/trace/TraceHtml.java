@@ -82,7 +82,7 @@ public final class TraceHtml {
             case "left-out" -> banner("left-out", "Omitted", leftOut());
             case "style" -> out.append(resource("page.css"));
             case "script" -> scripts();
-            case "data" -> SpaceTime.write(recording, out);
+            case "data" -> DiagramData.write(recording, out);
             default -> throw new IllegalStateException("The trace page has an unknown slot: " + slot + ".");
         }
     }

@@ -94,11 +94,11 @@ public final class TraceRecorder implements Trace {
         lastNanos = event.atNanos();
         latest.addLast(event);
         if (latest.size() > limit) {
-            makeRoom();
+            evictOldest();
         }
     }
 
-    private void makeRoom() {
+    private void evictOldest() {
         TraceEvent oldest = latest.removeFirst();
         if (oldest.lasts()) {
             lasting.add(oldest);

@@ -9,7 +9,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
-import dev.pando.testkit.cluster.Standing;
+import dev.pando.testkit.cluster.MembershipStatus;
 import dev.pando.testkit.oracle.History;
 import dev.pando.testkit.oracle.Linearizability;
 import dev.pando.testkit.oracle.LogOrder;
@@ -17,7 +17,7 @@ import dev.pando.testkit.oracle.Operation;
 import dev.pando.testkit.oracle.Result;
 import dev.pando.testkit.oracle.Verdict;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.situation.Reached;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
@@ -40,13 +40,13 @@ import org.jspecify.annotations.Nullable;
  * each client has a limited number of pending operations.
  */
 public final class Clients implements Load {
-    private static final long PATIENCE_NANOS = 4_000_000_000L;
-    private static final long HEARS_NANOS = 500_000_000;
+    private static final long TIMEOUT_NANOS = 4_000_000_000L;
+    private static final long NOTIFY_CHECK_NANOS = 500_000_000;
 
     private final World world;
     private final Cluster cluster;
     private final Plan.Workload plan;
-    private final Reached reached;
+    private final SituationCounter reached;
     private final Consumer<Violation> onViolation;
     private final History history = new History();
 
@@ -71,7 +71,7 @@ public final class Clients implements Load {
             Plan.Workload plan,
             int maxOperations,
             LongUnaryOperator termAt,
-            Reached reached,
+            SituationCounter reached,
             Consumer<Violation> onViolation) {
         this.world = world;
         this.cluster = cluster;
@@ -80,13 +80,13 @@ public final class Clients implements Load {
         this.reached = reached;
         this.onViolation = onViolation;
         this.store = plan.hasMachines()
-                ? new MachinesOnLog(world, plan, reached, termAt, onViolation)
-                : new ProgramsOnLog(world, plan, reached);
+                ? new StateMachineStore(world, plan, reached, termAt, onViolation)
+                : new RawLogStore(world, plan, reached);
     }
 
     /** Returns the member options that this workload needs. */
     public static RaftOptions memberOptions(RaftOptions options, Plan.Workload plan) {
-        return plan.hasMachines() ? MachinesOnLog.options(options, plan) : options;
+        return plan.hasMachines() ? StateMachineStore.options(options, plan) : options;
     }
 
     @Override
@@ -95,7 +95,7 @@ public final class Clients implements Load {
     }
 
     @Override
-    public void judge(List<LogEntry> committed) {
+    public void verify(List<LogEntry> committed) {
         raise(LogOrder.check(store.writes(committed), history));
         Verdict verdict = Linearizability.check(history);
         raise(verdict.violation());
@@ -136,18 +136,18 @@ public final class Clients implements Load {
     public void memberStopped(Machine machine) {
         store.ended(machine);
         sessions.remove(machine);
-        callersMustHear(machine, machine.processes(), 0);
+        checkCallersNotified(machine, machine.processes(), 0);
     }
 
     /** Checks that no caller still waits for a stopped member once its CPU has been running for two checks in a row. */
-    private void callersMustHear(Machine machine, int process, int looks) {
-        world.time().schedule(HEARS_NANOS, () -> {
+    private void checkCallersNotified(Machine machine, int process, int looks) {
+        world.time().schedule(NOTIFY_CHECK_NANOS, () -> {
             int[] count = open.get(machine);
             if (machine.processes() != process || !machine.isUp() || count == null) {
                 return;
             }
-            if (machine.isStanding() || looks < 1) {
-                callersMustHear(machine, process, machine.isStanding() ? 0 : looks + 1);
+            if (machine.isStalled() || looks < 1) {
+                checkCallersNotified(machine, process, machine.isStalled() ? 0 : looks + 1);
             } else if (count[0] > 0) {
                 onViolation.accept(new Violation(
                         "CallersHear",
@@ -174,10 +174,10 @@ public final class Clients implements Load {
             new OnMembers(world.dice("client " + i)).begin();
         }
         if (plan.remoteClients() > 0) {
-            cluster.margin().keepOneOfThese();
+            cluster.quorumGuard().keepOneOfThese();
         }
         for (int i = 0; i < plan.remoteClients(); i++) {
-            Dice dice = world.dice("remote client " + i);
+            Dice random = world.dice("remote client " + i);
             Machine machine = world.machine(new Machine.Owner() {
                 @Override
                 public void broke(Machine broken, Throwable failure) {
@@ -187,8 +187,8 @@ public final class Clients implements Load {
             });
             machine.startClient((loop, transport) -> {
                 ThreadlessClient client =
-                        new ThreadlessClient(loop, transport, dice.split(), addresses, plan.sessionTtlMs());
-                Remote remote = new Remote(dice, machine, client);
+                        new ThreadlessClient(loop, transport, random.split(), addresses, plan.sessionTtlMs());
+                Remote remote = new Remote(random, machine, client);
                 remotes.add(remote);
                 remote.begin();
             });
@@ -214,17 +214,17 @@ public final class Clients implements Load {
 
     /** A client that alternates between waiting and starting an operation. */
     private abstract class Client {
-        final Dice dice;
+        final Dice random;
 
         /** The number of this client's operations that are pending and have not timed out. */
         private int mine;
 
-        Client(Dice dice) {
-            this.dice = dice;
+        Client(Dice random) {
+            this.random = random;
         }
 
         void begin() {
-            world.time().schedule(dice.nextLong(2 * plan.thinkNanos()) + 1, this::act);
+            world.time().schedule(random.nextLong(2 * plan.thinkNanos()) + 1, this::act);
         }
 
         private void act() {
@@ -247,36 +247,36 @@ public final class Clients implements Load {
                 isOver[0] = true;
             };
             operation.whenComplete((done, failure) -> over.run());
-            world.time().schedule(PATIENCE_NANOS, over);
+            world.time().schedule(TIMEOUT_NANOS, over);
         }
 
         abstract CompletableFuture<?> operation();
 
         int key() {
-            return dice.nextInt(plan.keys());
+            return random.nextInt(plan.keys());
         }
 
         int payloadBytes() {
-            return (int) dice.skewed(Payload.MIN_BYTES, plan.maxPayloadBytes() + Payload.MIN_BYTES);
+            return (int) random.skewed(Payload.MIN_BYTES, plan.maxPayloadBytes() + Payload.MIN_BYTES);
         }
     }
 
     /** A client that calls a random running member directly. */
     private final class OnMembers extends Client {
-        OnMembers(Dice dice) {
-            super(dice);
+        OnMembers(Dice random) {
+            super(random);
         }
 
         @Override
         CompletableFuture<?> operation() {
             List<Machine> usable = cluster.running().stream()
-                    .filter(machine -> cluster.standings().get(machine) == Standing.MEMBER)
+                    .filter(machine -> cluster.memberships().get(machine) == MembershipStatus.MEMBER)
                     .toList();
             if (usable.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
-            Machine machine = dice.oneOf(usable);
-            return dice.nextInt(100) < plan.readPercent()
+            Machine machine = random.oneOf(usable);
+            return random.nextInt(100) < plan.readPercent()
                     ? read(key(), machine)
                     : write(key(), payloadBytes(), machine);
         }
@@ -288,21 +288,21 @@ public final class Clients implements Load {
         private final ThreadlessClient client;
         private final int name = names++;
 
-        Remote(Dice dice, Machine machine, ThreadlessClient client) {
-            super(dice);
+        Remote(Dice random, Machine machine, ThreadlessClient client) {
+            super(random);
             this.machine = machine;
             this.client = client;
         }
 
         @Override
         CompletableFuture<?> operation() {
-            return store.areReadRemotely() && dice.nextInt(100) < plan.readPercent() ? read() : write();
+            return store.areReadRemotely() && random.nextInt(100) < plan.readPercent() ? read() : write();
         }
 
         private CompletableFuture<?> write() {
             Payload payload = new Payload(key(), ++lastValue);
             long call = invoke(name, new Operation.Write(Payload.name(payload.key()), payload.value()));
-            return told(machine, call, store.write(client, payload.encode(payloadBytes())));
+            return recordWrite(machine, call, store.write(client, payload.encode(payloadBytes())));
         }
 
         private CompletableFuture<?> read() {
@@ -317,7 +317,7 @@ public final class Clients implements Load {
         CompletableFuture<?> probe() {
             skipRefusedValues();
             return write().handle((done, failure) -> failure)
-                    .thenCompose(failure -> failure != null && judge(failure).mayHaveTakenEffect()
+                    .thenCompose(failure -> failure != null && checkFailure(failure).mayHaveTakenEffect()
                             ? writeAgain()
                             : failure != null
                                     ? CompletableFuture.failedFuture(failure)
@@ -333,7 +333,7 @@ public final class Clients implements Load {
     /** Skips values that the state machine would reject or fail on. */
     private void skipRefusedValues() {
         while (KeyValueMachine.isRefused(new Payload(0, lastValue + 1))
-                || KeyValueMachine.isTooMuch(new Payload(0, lastValue + 1))) {
+                || KeyValueMachine.isPoison(new Payload(0, lastValue + 1))) {
             lastValue++;
         }
     }
@@ -342,7 +342,7 @@ public final class Clients implements Load {
         LocalMember member = memberOn(machine);
         Payload payload = new Payload(key, ++lastValue);
         long call = invoke(sessions.getOrDefault(machine, -1), new Operation.Write(Payload.name(key), payload.value()));
-        return told(machine, call, store.write(member, payload.encode(bytes)));
+        return recordWrite(machine, call, store.write(member, payload.encode(bytes)));
     }
 
     private CompletableFuture<?> read(int key, Machine machine) {
@@ -358,7 +358,7 @@ public final class Clients implements Load {
         read.whenComplete((done, failure) -> {
             count[0]--;
             if (failure != null) {
-                judge(failure);
+                checkFailure(failure);
                 history.failed(call);
             }
         });
@@ -383,7 +383,7 @@ public final class Clients implements Load {
         return count;
     }
 
-    private CompletableFuture<Appended> told(Machine machine, long call, CompletableFuture<Appended> append) {
+    private CompletableFuture<Appended> recordWrite(Machine machine, long call, CompletableFuture<Appended> append) {
         int[] count = opened(machine);
         Machine leader = cluster.leader();
         append.whenComplete((where, failure) -> {
@@ -394,7 +394,7 @@ public final class Clients implements Load {
                 Machine now = cluster.leader();
                 reached.reachedIf(leader != null && now != null && leader != now, Situation.ANSWERED_BY_ANOTHER_LEADER);
                 history.completed(call, world.nowNanos(), new Result.Written(where.index(), where.term()));
-            } else if (judge(failure).mayHaveTakenEffect()) {
+            } else if (checkFailure(failure).mayHaveTakenEffect()) {
                 history.unknown(call);
                 reached.reached(Situation.OUTCOME_UNKNOWN);
             } else {
@@ -405,7 +405,7 @@ public final class Clients implements Load {
     }
 
     /** Checks that a caller's failure is a typed exception that says whether the call may have taken effect. */
-    private RaftException judge(Throwable failure) {
+    private RaftException checkFailure(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof RaftException known) {

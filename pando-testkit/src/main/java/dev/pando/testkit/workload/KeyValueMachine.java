@@ -31,7 +31,7 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
     private static final int REFUSED = 23;
 
     /** Multiples of this value that are not rejected make the state machine throw. */
-    private static final int TOO_MUCH = 401;
+    private static final int POISON = 401;
 
     private final boolean givesView;
     private final List<Command> commands = new ArrayList<>();
@@ -86,8 +86,8 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
     }
 
     /** Returns whether the state machine throws on this payload, so that the command must be skipped. */
-    static boolean isTooMuch(Payload payload) {
-        return payload.value() % TOO_MUCH == 0;
+    static boolean isPoison(Payload payload) {
+        return payload.value() % POISON == 0;
     }
 
     @Override
@@ -96,7 +96,7 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
         if (isRefused(payload)) {
             throw new CommandRejectedException("The value " + payload.value() + " is rejected.");
         }
-        if (isTooMuch(payload)) {
+        if (isPoison(payload)) {
             throw new IllegalStateException("The value " + payload.value() + " triggers a simulated failure.");
         }
         commands.add(new Command(context.index(), ByteBuffer.wrap(command.clone())));

@@ -6,7 +6,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.oracle.Operation;
-import dev.pando.testkit.situation.Reached;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.Dice;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class KeyValues {
     /** The latest value of each key. */
     private final Map<Integer, Long> values = new HashMap<>();
 
-    private final Dice dice;
+    private final Dice random;
     private final int compactEvery;
     private final EntryList list;
 
@@ -39,9 +39,9 @@ final class KeyValues {
      *
      * @param compactEvery the approximate number of entries between compactions; 0 for never
      */
-    KeyValues(Member member, Executor executor, Dice dice, int compactEvery, Reached reached) {
+    KeyValues(Member member, Executor executor, Dice random, int compactEvery, SituationCounter reached) {
         this.member = member;
-        this.dice = dice;
+        this.random = random;
         this.compactEvery = compactEvery;
         compactLater(0);
         this.list = EntryList.of(member, executor, new EntryList.Reader() {
@@ -66,7 +66,7 @@ final class KeyValues {
     }
 
     private void compactLater(long index) {
-        compactAt = compactEvery == 0 ? 0 : index + dice.nextInt(compactEvery / 2, 2 * compactEvery);
+        compactAt = compactEvery == 0 ? 0 : index + random.nextInt(compactEvery / 2, 2 * compactEvery);
     }
 
     private void compactIfDue(long index) {

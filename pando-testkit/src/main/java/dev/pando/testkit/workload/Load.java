@@ -51,5 +51,5 @@ public interface Load {
      *
      * @param committed the committed log
      */
-    void judge(List<LogEntry> committed);
+    void verify(List<LogEntry> committed);
 }

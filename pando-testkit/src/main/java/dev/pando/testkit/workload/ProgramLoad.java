@@ -25,7 +25,7 @@ public final class ProgramLoad<P> implements Load {
     private final Cluster cluster;
     private final Plan.Workload plan;
     private final ProgramUnderTest<P> test;
-    private final Dice dice;
+    private final Dice random;
     private final Map<Machine, P> programs = new LinkedHashMap<>();
     private final Map<Machine, EntryList> lists = new LinkedHashMap<>();
     private final List<Acknowledged> acknowledged = new ArrayList<>();
@@ -41,7 +41,7 @@ public final class ProgramLoad<P> implements Load {
         this.plan = plan;
         this.operationsLeft = maxOperations;
         this.test = test;
-        this.dice = world.dice("program's clients");
+        this.random = world.dice("program's clients");
     }
 
     @Override
@@ -64,12 +64,12 @@ public final class ProgramLoad<P> implements Load {
     @Override
     public void begin(List<String> addresses) {
         int clients = plan.memberClients() + plan.remoteClients();
-        world.time().schedule(dice.nextLong(2 * plan.thinkNanos() / clients) + 1, () -> {
+        world.time().schedule(random.nextLong(2 * plan.thinkNanos() / clients) + 1, () -> {
             List<Machine> running = cluster.running();
             if (!isStopped) {
                 if (!running.isEmpty() && operationsLeft > 0) {
                     operationsLeft--;
-                    append(dice.oneOf(running));
+                    append(random.oneOf(running));
                 }
                 begin(addresses);
             }
@@ -81,7 +81,7 @@ public final class ProgramLoad<P> implements Load {
         if (member == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("No member runs on " + machine + "."));
         }
-        byte[] payload = test.payload(dice);
+        byte[] payload = test.payload(random);
         open++;
         int process = machine.processes();
         CompletableFuture<Appended> append = member.log().appendAsync(payload.clone());
@@ -147,7 +147,7 @@ public final class ProgramLoad<P> implements Load {
     }
 
     @Override
-    public void judge(List<LogEntry> committed) {
+    public void verify(List<LogEntry> committed) {
         List<Entry> log = committed.stream().map(Entry::new).toList();
         for (Acknowledged append : acknowledged) {
             Appended where = append.where();

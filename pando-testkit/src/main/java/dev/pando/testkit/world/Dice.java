@@ -90,14 +90,14 @@ public final class Dice implements RandomGenerator {
         return nextInt(1_000) < perMille;
     }
 
-    /** Returns a random element. */
+    /** Returns a random element of the list. */
     public <T> T oneOf(List<T> these) {
         return these.get(nextInt(these.size()));
     }
 
     /** Returns a number from {@code shortest} to {@code longest}, biased towards small values. */
     public long skewed(long shortest, long longest) {
-        double luck = nextDouble();
-        return shortest + (long) ((longest - shortest) * luck * luck);
+        double randomValue = nextDouble();
+        return shortest + (long) ((longest - shortest) * randomValue * randomValue);
     }
 }

@@ -36,11 +36,11 @@ public final class Machine {
     private final Owner owner;
     private final MemoryDisk disk;
     private final MachineClock clock;
-    private final Pace pace;
-    private final Pace diskPace;
+    private final LatencyModel pace;
+    private final LatencyModel diskPace;
 
     /** The disk latency for snapshots. They use different files from the log, so their requests can overtake it. */
-    private final Pace snapshotPace;
+    private final LatencyModel snapshotPace;
 
     private int port = FIRST_PORT;
     private long heapBytes = 1 << 30;
@@ -51,7 +51,7 @@ public final class Machine {
     private @Nullable LocalMember member;
 
     /** The process that is repairing the log, or that last did so. */
-    private @Nullable SimulatedProcess mending;
+    private @Nullable SimulatedProcess repairing;
 
     /** Completes when the running member has finished joining or resuming. */
     private CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -88,11 +88,11 @@ public final class Machine {
         this.host = host;
         this.owner = owner;
         disk = new MemoryDisk(world.dice("disk " + number));
-        Dice dice = world.dice("machine " + number);
+        Dice random = world.dice("machine " + number);
         clock = new MachineClock(world.time());
-        pace = new Pace(world.time(), dice.split(), QUICK_NANOS);
-        diskPace = new Pace(world.time(), dice.split(), DISK_NANOS);
-        snapshotPace = new Pace(world.time(), world.dice("snapshots " + number), DISK_NANOS);
+        pace = new LatencyModel(world.time(), random.split(), QUICK_NANOS);
+        diskPace = new LatencyModel(world.time(), random.split(), DISK_NANOS);
+        snapshotPace = new LatencyModel(world.time(), world.dice("snapshots " + number), DISK_NANOS);
     }
 
     /** Returns the machine's zero-based number, in creation order. */
@@ -153,15 +153,15 @@ public final class Machine {
         return clock;
     }
 
-    Pace pace() {
+    LatencyModel pace() {
         return pace;
     }
 
-    Pace diskPace() {
+    LatencyModel diskPace() {
         return diskPace;
     }
 
-    Pace snapshotPace() {
+    LatencyModel snapshotPace() {
         return snapshotPace;
     }
 
@@ -176,8 +176,8 @@ public final class Machine {
     }
 
     /** Returns whether the running process is repairing the log, after which the member is started. */
-    public boolean isMending() {
-        return process != null && process == mending;
+    public boolean isRepairing() {
+        return process != null && process == repairing;
     }
 
     /** Returns whether the running member has finished joining or resuming. */
@@ -255,9 +255,9 @@ public final class Machine {
      * @param then called with the failure, or with null if the member can now start; not called if the process ends for
      *     another reason
      */
-    public void mend(List<String> via, Consumer<@Nullable Throwable> then) {
+    public void repair(List<String> via, Consumer<@Nullable Throwable> then) {
         SimulatedProcess begun = begin(CoreObserver.NONE);
-        mending = begun;
+        repairing = begun;
         CompletableFuture<Void> whole;
         try {
             whole = new MemberBootstrap(begun, options(new Admission(via, false, null)))
@@ -340,13 +340,13 @@ public final class Machine {
 
     /** Pauses the machine. Its clock keeps running, and its disk completes the operations already started. */
     public void pauseFor(long nanos) {
-        pace.standFor(nanos);
+        pace.stallFor(nanos);
         stallDiskFor(nanos);
     }
 
     /** Returns whether the CPU is paused. */
-    public boolean isStanding() {
-        return pace.isStanding();
+    public boolean isStalled() {
+        return pace.isStalled();
     }
 
     /** Slows the CPU by a factor. */
@@ -368,12 +368,12 @@ public final class Machine {
 
     /** Stalls log I/O for the given time, while snapshot I/O continues. */
     public void stallLogFor(long nanos) {
-        diskPace.standFor(nanos);
+        diskPace.stallFor(nanos);
     }
 
     /** Stalls snapshot I/O for the given time, while log I/O continues. */
     public void stallSnapshotsFor(long nanos) {
-        snapshotPace.standFor(nanos);
+        snapshotPace.stallFor(nanos);
     }
 
     /** Sets the clock's rate relative to virtual time. */
@@ -382,8 +382,8 @@ public final class Machine {
     }
 
     /** Makes the clock jump forward. */
-    public void leapClock(long nanos) {
-        clock.leap(nanos);
+    public void jumpClock(long nanos) {
+        clock.jump(nanos);
     }
 
     /** Restores the normal speed of the CPU, the disk and the clock. */

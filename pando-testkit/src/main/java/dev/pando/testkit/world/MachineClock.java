@@ -40,13 +40,13 @@ final class MachineClock {
     }
 
     /** Jumps forward. All alarms that are skipped over fire now. */
-    void leap(long localNanos) {
+    void jump(long localNanos) {
         rebase(localNanos);
         List.copyOf(alarms).forEach(Alarm::set);
     }
 
-    private void rebase(long leapNanos) {
-        baseLocalNanos = nanoTime() + leapNanos;
+    private void rebase(long jumpNanos) {
+        baseLocalNanos = nanoTime() + jumpNanos;
         baseNanos = scheduler.nowNanos();
     }
 

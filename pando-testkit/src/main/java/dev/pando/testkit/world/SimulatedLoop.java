@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 final class SimulatedLoop implements EventLoop {
     private final ManualScheduler scheduler;
     private final MachineClock clock;
-    private final Pace pace;
+    private final LatencyModel pace;
     private final Consumer<Throwable> onFailure;
 
     /** Called after each task, because the task may have ended the process. */
@@ -23,7 +23,7 @@ final class SimulatedLoop implements EventLoop {
     SimulatedLoop(
             ManualScheduler scheduler,
             MachineClock clock,
-            Pace pace,
+            LatencyModel pace,
             Consumer<Throwable> onFailure,
             Runnable afterEach) {
         this.scheduler = scheduler;
@@ -64,7 +64,7 @@ final class SimulatedLoop implements EventLoop {
         if (closed) {
             return;
         }
-        if (pace.isStanding()) {
+        if (pace.isStalled()) {
             scheduler.schedule(pace.delayNanos(), this::run);
             return;
         }

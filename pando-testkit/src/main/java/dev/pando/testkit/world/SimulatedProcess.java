@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 final class SimulatedProcess implements Environment {
     private final World world;
     private final Machine machine;
-    private final Dice dice;
+    private final Dice random;
     private final CoreObserver witness;
     private final int highestLevel;
 
@@ -28,10 +28,10 @@ final class SimulatedProcess implements Environment {
     private final MemoryTransport transport;
     private final List<SimulatedLoop> loops = new ArrayList<>();
 
-    SimulatedProcess(World world, Machine machine, Dice dice, CoreObserver witness, int highestLevel) {
+    SimulatedProcess(World world, Machine machine, Dice random, CoreObserver witness, int highestLevel) {
         this.world = world;
         this.machine = machine;
-        this.dice = dice;
+        this.random = random;
         this.witness = witness;
         this.highestLevel = highestLevel;
         this.transport = world.network().transport(machine.host());
@@ -40,8 +40,8 @@ final class SimulatedProcess implements Environment {
     @Override
     public EventLoop loop(String name, Consumer<Throwable> onFailure) {
         boolean isMachines = name.endsWith("-machines"); // state machines write snapshots between commands
-        boolean waitsForDisk = DISK_LOOPS.stream().anyMatch(name::endsWith) || (isMachines && dice.nextBoolean());
-        Pace ofDisk = name.endsWith("-snapshots") || isMachines ? machine.snapshotPace() : machine.diskPace();
+        boolean waitsForDisk = DISK_LOOPS.stream().anyMatch(name::endsWith) || (isMachines && random.nextBoolean());
+        LatencyModel ofDisk = name.endsWith("-snapshots") || isMachines ? machine.snapshotPace() : machine.diskPace();
         Consumer<Throwable> heard = failure -> {
             machine.owner().broke(machine, failure); // reported however the member handles it
             onFailure.accept(failure);
@@ -52,11 +52,11 @@ final class SimulatedProcess implements Environment {
     }
 
     /** Creates an event loop that ends with the process. */
-    SimulatedLoop loop(Pace pace, Consumer<Throwable> onFailure) {
+    SimulatedLoop loop(LatencyModel pace, Consumer<Throwable> onFailure) {
         return loop(pace, onFailure, () -> {});
     }
 
-    private SimulatedLoop loop(Pace pace, Consumer<Throwable> onFailure, Runnable afterEach) {
+    private SimulatedLoop loop(LatencyModel pace, Consumer<Throwable> onFailure, Runnable afterEach) {
         SimulatedLoop loop = new SimulatedLoop(world.time(), machine.clock(), pace, onFailure, afterEach);
         loops.add(loop);
         return loop;
@@ -99,7 +99,7 @@ final class SimulatedProcess implements Environment {
 
     @Override
     public long random() {
-        long bits = dice.nextLong();
+        long bits = random.nextLong();
         return bits == 0 ? 1 : bits;
     }
 

@@ -60,7 +60,7 @@ final class HistoryTest {
         assertThatThrownBy(() -> history.completed(write, 20, new Written(1, 1)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage(
-                        "The outcome of client 3's write k=7 (failed, invoked at 0.00000001 s) has been told already.");
+                        "The outcome of client 3's write k=7 (failed, invoked at 0.00000001 s) has already been recorded.");
         assertThatThrownBy(() -> history.unknown(write)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> history.failed(write)).isInstanceOf(IllegalStateException.class);
     }
@@ -70,7 +70,7 @@ final class HistoryTest {
         history.invoke(3, WRITE, 10);
         assertThatThrownBy(() -> history.invoke(4, new Write("other", 7), 20))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("Values must be unique, but 7 is also that of client 3's write k=7"
+                .hasMessage("Values must be unique, but 7 is already used by client 3's write k=7"
                         + " (outcome unknown, invoked at 0.00000001 s).");
     }
 
@@ -78,7 +78,7 @@ final class HistoryTest {
     void nobodyWritesTheValueThatStandsForNothing() {
         assertThatThrownBy(() -> history.invoke(3, new Write("k", 0), 10))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("The value 0 says that a key holds nothing.");
+                .hasMessage("The value 0 is reserved for an absent key and cannot be written.");
     }
 
     @Test
@@ -88,13 +88,13 @@ final class HistoryTest {
         assertThat(history.writeOf(7)).isNull();
         assertThatThrownBy(() -> history.invoke(4, new Write("other", 8), 20))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("Values must be unique, but 8 is also that of client 3's compare-and-set k from 7 to 8"
+                .hasMessage("Values must be unique, but 8 is already used by client 3's compare-and-set k from 7 to 8"
                         + " (outcome unknown, invoked at 0.00000001 s).");
         assertThatThrownBy(() -> history.invoke(4, new CompareAndSet("k", 9, 8), 20))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> history.invoke(4, new CompareAndSet("k", 8, 0), 20))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("The value 0 says that a key holds nothing.");
+                .hasMessage("The value 0 is reserved for an absent key and cannot be written.");
     }
 
     @Test
@@ -103,8 +103,8 @@ final class HistoryTest {
         assertThatThrownBy(() -> history.completed(first, 20, new Found(7)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "client 3's compare-and-set k from 7 to 8 (outcome unknown, invoked at 0.00000001 s) can't end"
-                                + " with \"found 7\".");
+                        "client 3's compare-and-set k from 7 to 8 (outcome unknown, invoked at 0.00000001 s) cannot"
+                                + " have the result \"found 7\".");
         history.completed(first, 20, new Found(0));
         long second = history.invoke(3, new CompareAndSet("k", 0, 9), 20);
         assertThat(history.call(second).isReadOnly()).isFalse();
@@ -130,8 +130,8 @@ final class HistoryTest {
         long write = history.invoke(4, WRITE, 10);
         assertThatThrownBy(() -> history.completed(read, 20, new Written(1, 1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("client 3's read k (outcome unknown, invoked at 0.00000001 s) can't end with"
-                        + " \"acknowledged at index 1 of term 1\".");
+                .hasMessage("client 3's read k (outcome unknown, invoked at 0.00000001 s) cannot have"
+                        + " the result \"acknowledged at index 1 of term 1\".");
         assertThatThrownBy(() -> history.completed(write, 20, new Found(0)))
                 .isInstanceOf(IllegalArgumentException.class);
     }

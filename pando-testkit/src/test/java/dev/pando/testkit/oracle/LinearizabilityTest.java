@@ -198,7 +198,7 @@ final class LinearizabilityTest {
         assertThat(why.sentence())
                 .endsWith(
                         "after that the key holds 8, and client 1's compare-and-set k from 7 to 9 (acknowledged at index 3"
-                                + " of term 1, 0.000005 s to 0.000006 s) fits nowhere; 7 comes from client 0's write k=7"
+                                + " of term 1, 0.000005 s to 0.000006 s) cannot be linearized; 7 was written by client 0's write k=7"
                                 + " (acknowledged at index 1 of term 1, 0.000001 s to 0.000002 s)");
     }
 
@@ -273,7 +273,7 @@ final class LinearizabilityTest {
         assertThat(why.sentence())
                 .contains(
                         "after that the key holds 9, and client 1's compare-and-set k from 7 to 8 (found 9, 0.000003 s to"
-                                + " 0.000008 s) is one of them: it was done");
+                                + " 0.000008 s) is one of them, so it took effect");
     }
 
     /** A search that leaves it open would rather have it done. */
@@ -285,7 +285,7 @@ final class LinearizabilityTest {
                 Linearizability.check(on.history, new PlainRegister(), 100).counterexample());
         assertThat(why.prefix()).containsExactly(on.history.call(1));
         assertThat(why.unplaced()).containsExactly(on.history.call(set));
-        assertThat(why.sentence()).endsWith(" fits nowhere");
+        assertThat(why.sentence()).endsWith(" cannot be linearized");
     }
 
     @Test
@@ -436,9 +436,9 @@ final class LinearizabilityTest {
         Counterexample why = Objects.requireNonNull(verdict.counterexample());
         List<Call> calls = on.history.calls();
         String sentence =
-                "no order of the calls on key k gives what clients saw: 2 of them can be put in order, the last"
+                "no order of the calls on key k explains the results: 2 of them can be ordered, the last"
                         + " being client 0's write k=8 (acknowledged at index 2 of term 1, 0.000003 s to 0.000004 s); after that"
-                        + " the key holds 8, and client 1's read k (found 7, 0.000006 s to 0.000007 s) fits nowhere; 7 comes from"
+                        + " the key holds 8, and client 1's read k (found 7, 0.000006 s to 0.000007 s) cannot be linearized; 7 was written by"
                         + " client 0's write k=7 (acknowledged at index 1 of term 1, 0.000001 s to 0.000002 s)";
         assertThat(why)
                 .isEqualTo(new Counterexample(

@@ -38,7 +38,7 @@ final class LogOrderTest {
         on.wrote(0, 7);
         assertThat(violation(new CommittedWrite(2, 1, 7)))
                 .isEqualTo("acknowledged writes: client 0's write k=7 (acknowledged at index 1 of term 1,"
-                        + " 0.000001 s to 0.000002 s) stands elsewhere in the log: 7 at index 2 of term 1");
+                        + " 0.000001 s to 0.000002 s) is at a different position in the log: 7 at index 2 of term 1");
     }
 
     @Test
@@ -46,7 +46,7 @@ final class LogOrderTest {
         on.wrote(0, 7);
         assertThat(violation(new CommittedWrite(1, 2, 7)))
                 .isEqualTo("acknowledged writes: client 0's write k=7 (acknowledged at index 1 of term 1,"
-                        + " 0.000001 s to 0.000002 s) stands elsewhere in the log: 7 at index 1 of term 2");
+                        + " 0.000001 s to 0.000002 s) is at a different position in the log: 7 at index 1 of term 2");
     }
 
     @Test
@@ -54,7 +54,7 @@ final class LogOrderTest {
         on.wrote(0, 7);
         assertThat(violation(SEVEN_AT_1, new CommittedWrite(3, 1, 7)))
                 .isEqualTo("exactly once: client 0's write k=7 (acknowledged at index 1 of term 1, 0.000001 s to"
-                        + " 0.000002 s) stands in the log twice: 7 at index 1 of term 1, and 7 at index 3 of term 1");
+                        + " 0.000002 s) is in the log twice: 7 at index 1 of term 1, and 7 at index 3 of term 1");
     }
 
     @Test
@@ -72,7 +72,7 @@ final class LogOrderTest {
         on.failed(on.write(0, 7));
         assertThat(violation()).isEqualTo("none");
         assertThat(violation(SEVEN_AT_1))
-                .isEqualTo("exactly once: client 0's write k=7 (failed, invoked at 0.000001 s) stands in the log: 7 at"
+                .isEqualTo("exactly once: client 0's write k=7 (failed, invoked at 0.000001 s) is in the log: 7 at"
                         + " index 1 of term 1");
     }
 
@@ -124,9 +124,9 @@ final class LogOrderTest {
         on.write(0, 8);
         on.write(0, 7);
         assertThat(violation(SEVEN_AT_1, EIGHT_AT_2))
-                .isEqualTo("order of a client: client 0's write k=7 (outcome unknown, invoked at 0.000002 s) was asked"
-                        + " for after client 0's write k=8 (outcome unknown, invoked at 0.000001 s), but 7 at index 1"
-                        + " of term 1 stands before 8 at index 2 of term 1");
+                .isEqualTo("order of a client: client 0's write k=7 (outcome unknown, invoked at 0.000002 s) was invoked"
+                        + " after client 0's write k=8 (outcome unknown, invoked at 0.000001 s), but 7 at index 1"
+                        + " of term 1 precedes 8 at index 2 of term 1");
     }
 
     @Test
@@ -142,8 +142,8 @@ final class LogOrderTest {
         on.acknowledged(on.write(0, 8), 2, 1).acknowledged(on.write(1, 7), 1, 1);
         assertThat(violation(SEVEN_AT_1, EIGHT_AT_2))
                 .isEqualTo("real-time order: client 1's write k=7 (acknowledged at index 1 of term 1, 0.000003 s to"
-                        + " 0.000004 s) was asked for after client 0's write k=8 (acknowledged at index 2 of term 1,"
-                        + " 0.000001 s to 0.000002 s) had been acknowledged, but 7 at index 1 of term 1 stands before 8"
+                        + " 0.000004 s) was invoked after client 0's write k=8 (acknowledged at index 2 of term 1,"
+                        + " 0.000001 s to 0.000002 s) had been acknowledged, but 7 at index 1 of term 1 precedes 8"
                         + " at index 2 of term 1");
     }
 

@@ -68,7 +68,7 @@ final class TraceHtmlTest {
                 .contains("<dt>commit</dt><dd>abc1234</dd>")
                 .contains("<dt>command</dt><dd>./pando sim --seed 42</dd>")
                 .doesNotContain("<strong>Violation</strong>")
-                .doesNotContain("<strong>Left out</strong>");
+                .doesNotContain("<strong>Omitted</strong>");
     }
 
     @Test
@@ -87,8 +87,8 @@ final class TraceHtmlTest {
     @Test
     void whatIsLeftOutIsSaidInABanner() throws IOException {
         assertThat(page(HEADER, ShortRun.recording(4)))
-                .contains("<strong>Left out</strong> <span>3 events of messages and marks before 1.900000 ms are left"
-                        + " out; roles, partitions and the like are all there.</span>");
+                .contains("<strong>Omitted</strong> <span>3 message events and marks before 1.900000 ms are"
+                        + " omitted; roles, partitions and other spans are complete.</span>");
     }
 
     @Test

@@ -82,7 +82,7 @@ final class TraceRecorderTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> recorder.arrived(9, 1))
-                .withMessage("Time goes back from 10 ns to Arrived[atNanos=9, message=1].");
+                .withMessage("Time goes backwards, from 10 ns to Arrived[atNanos=9, message=1].");
     }
 
     @Test

@@ -17,17 +17,17 @@ final class TraceTextTest {
     @Test
     void eachEventIsALine() throws IOException {
         assertThat(textOf(ShortRun.recording())).isEqualTo("""
-                     0.000000 m1       is there
-                     0.000000 m2       is there
+                     0.000000 m1       is added
+                     0.000000 m2       is added
                      0.000000 m1       is leader, term 3
                      0.000000 m2       is follower, term 3
                      1.000000 m1       sends #7 to m2: AppendRequest term 3
                      1.200000 cluster  begins: Partition {m1} | {m2}
-                     1.500000 m2       gets #7 of m1: AppendRequest term 3
+                     1.500000 m2       receives #7 from m1: AppendRequest term 3
                      1.500000 m2       sync: segment 1
-                     1.900000 m2       gets #7 of m1: AppendRequest term 3
+                     1.900000 m2       receives #7 from m1: AppendRequest term 3
                      2.000000 m2       sends #8 to m1: AppendResponse term 3
-                     2.500000 cluster  is over: Partition {m1} | {m2}
+                     2.500000 cluster  ends: Partition {m1} | {m2}
                      3.000001 m2       VIOLATION: two differ
                 """);
     }
@@ -35,14 +35,14 @@ final class TraceTextTest {
     @Test
     void whatIsLeftOutIsSaidFirst() throws IOException {
         assertThat(textOf(ShortRun.recording(4)).lines().findFirst())
-                .hasValue("# 3 events of messages and marks before 1.900000 ms are left out;"
-                        + " roles, partitions and the like are all there.");
+                .hasValue("# 3 message events and marks before 1.900000 ms are omitted;"
+                        + " roles, partitions and other spans are complete.");
     }
 
     @Test
     void aMessageWhoseStartWasLeftOutArrivesAllTheSame() throws IOException {
         assertThat(textOf(ShortRun.recording(4)))
-                .contains("     1.900000 cluster  #7 arrives, which was sent before this begins\n");
+                .contains("     1.900000 cluster  #7 arrives (sent before the start of this trace)\n");
     }
 
     @Test

@@ -514,7 +514,7 @@ final class DamageInUseTest {
                 .isNotNull()
                 .matches(MemberBootstrap::isMendable);
         List<Boolean> ends = new ArrayList<>();
-        machine.mend(others, failure -> ends.add(failure == null));
+        machine.repair(others, failure -> ends.add(failure == null));
         cluster.runUntil(() -> !ends.isEmpty(), 60_000, "the repair is over");
         assertThat(ends).containsExactly(true);
         cluster.up(machine, MemberBootstrap.Intent.RESUME);

@@ -79,7 +79,7 @@ final class EveryRecordRotsTest {
                         .as("%s", what)
                         .isNotNull()
                         .matches(MemberBootstrap::isMendable);
-                machine.mend(List.of(), ends::add);
+                machine.repair(List.of(), ends::add);
             }
             cluster.runUntil(() -> ends.size() == damaged.size(), 60_000, what + " are mended");
             assertThat(ends).as("%s", what).containsOnlyNulls();

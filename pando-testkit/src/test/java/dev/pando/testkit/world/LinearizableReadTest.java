@@ -17,7 +17,7 @@ final class LinearizableReadTest {
         stale.pauseFor(5_000_000_000L);
         Appended appended =
                 cluster.await(SimulatedCluster.append(cluster.othersThan(stale).get(0), "by the others"));
-        assertThat(stale.isStanding()).isTrue();
+        assertThat(stale.isStalled()).isTrue();
 
         CompletableFuture<Long> barrier = SimulatedCluster.member(stale).sync().barrierAsync();
         cluster.runFor(10_000);

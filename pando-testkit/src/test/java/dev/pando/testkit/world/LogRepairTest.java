@@ -65,7 +65,7 @@ final class LogRepairTest {
         RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, others);
         assertThat(refusal).isNotNull().matches(MemberBootstrap::isMendable);
         List<@Nullable Throwable> ends = new ArrayList<>();
-        machine.mend(others, ends::add);
+        machine.repair(others, ends::add);
         cluster.runUntil(() -> !ends.isEmpty(), 60_000, "the repair is over");
         return ends.get(0);
     }

@@ -56,7 +56,7 @@ final class ReplacedChangeTest {
                 new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(victim)), false));
         cluster.runUntil(() -> isAppended[0], 5_000, "the removal is appended");
         othersGoOn();
-        cluster.runUntil(() -> member.log().head() > 0 && !oldLeader.pace().isStanding(), 10_000, "the pause is over");
+        cluster.runUntil(() -> member.log().head() > 0 && !oldLeader.pace().isStalled(), 10_000, "the pause is over");
         cluster.runFor(1);
         // It still takes itself for the leader. Now it hears of the other one, and of the time, at once.
         oldLeader.pauseFor(300_000_000L);

@@ -58,7 +58,7 @@ final class RestoredVoteTest {
                 .isNotNull()
                 .matches(MemberBootstrap::isMendable);
         List<@Nullable Throwable> failures = new ArrayList<>();
-        victim.mend(others, failures::add);
+        victim.repair(others, failures::add);
         cluster.runUntil(() -> !failures.isEmpty(), 60_000, "the repair has ended");
         assertThat(failures).containsOnlyNulls();
     }

@@ -3,7 +3,7 @@ package dev.pando.testkit.trace;
 import java.util.Arrays;
 
 /** A growable list of unboxed longs. A trace has hundreds of thousands of values. */
-final class Numbers {
+final class LongList {
     private long[] values = new long[16];
     private int size;
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Tracks injected disk faults, in order to decide whether they explain a member's failure. */
-public final class Disks {
+public final class DiskFaultTracker {
     private final ClusterHistory history;
 
     /**
@@ -24,20 +24,20 @@ public final class Disks {
      * The number of unrepaired corruptions on each machine; absent if there are none. The member may stop, and may
      * permanently refuse to start.
      */
-    private final Map<Machine, Integer> damages = new HashMap<>();
+    private final Map<Machine, Integer> corruptionCounts = new HashMap<>();
 
-    private final Set<Machine> onceDamaged = new HashSet<>();
+    private final Set<Machine> everCorrupted = new HashSet<>();
 
     /** The corrupted snapshot files, the latest of which may still be in use. */
-    private final Map<Machine, Set<Path>> damagedSnapshots = new HashMap<>();
+    private final Map<Machine, Set<Path>> corruptSnapshots = new HashMap<>();
 
     /** Machines on which only snapshots are corrupt. */
-    private final Set<Machine> snapshotsAlone = new HashSet<>();
+    private final Set<Machine> onlySnapshotsCorrupt = new HashSet<>();
 
     /** When each disk failure was first observed. */
     private final Map<Machine, Long> failedSince = new HashMap<>();
 
-    Disks(ClusterHistory history) {
+    DiskFaultTracker(ClusterHistory history) {
         this.history = history;
     }
 
@@ -61,31 +61,31 @@ public final class Disks {
     }
 
     /** Records that a file on the machine is about to be corrupted. */
-    public void noteDamage(Machine machine, Path file) {
+    public void noteCorruption(Machine machine, Path file) {
         history.suspect(machine);
-        onceDamaged.add(machine);
-        damages.merge(machine, 1, Integer::sum);
+        everCorrupted.add(machine);
+        corruptionCounts.merge(machine, 1, Integer::sum);
         if (file.toString().endsWith(".snapshot")) {
-            damagedSnapshots.computeIfAbsent(machine, m -> new HashSet<>()).add(file);
+            corruptSnapshots.computeIfAbsent(machine, m -> new HashSet<>()).add(file);
         } else {
-            snapshotsAlone.remove(machine);
+            onlySnapshotsCorrupt.remove(machine);
         }
     }
 
-    boolean hasDamage(Machine machine) {
-        return damages.containsKey(machine);
+    boolean hasCorruption(Machine machine) {
+        return corruptionCounts.containsKey(machine);
     }
 
     /**
      * Returns whether the machine ever had corruption. A crash can bring back an obsolete corrupt file that had been
      * deleted.
      */
-    boolean wasDamaged(Machine machine) {
-        return onceDamaged.contains(machine);
+    boolean wasCorrupted(Machine machine) {
+        return everCorrupted.contains(machine);
     }
 
     boolean hasTrouble(Machine machine) {
-        return failing.contains(machine) || hasDamage(machine);
+        return failing.contains(machine) || hasCorruption(machine);
     }
 
     /** Called when the machine's member has started. */
@@ -100,45 +100,45 @@ public final class Disks {
     }
 
     /** Called after a startup repair of the log, which does not check snapshots. */
-    void mended(Machine machine) {
-        snapshotsAlone.add(machine);
-        lookForSnapshots(machine);
+    void repaired(Machine machine) {
+        onlySnapshotsCorrupt.add(machine);
+        recheckSnapshots(machine);
     }
 
     /** If only snapshots are corrupt, checks which still exist: a corrupt one can be replaced without any event. */
-    private void lookForSnapshots(Machine machine) {
-        if (snapshotsAlone.contains(machine)) {
-            Set<Path> left = damagedSnapshots.computeIfAbsent(machine, m -> new HashSet<>());
+    private void recheckSnapshots(Machine machine) {
+        if (onlySnapshotsCorrupt.contains(machine)) {
+            Set<Path> left = corruptSnapshots.computeIfAbsent(machine, m -> new HashSet<>());
             left.retainAll(machine.disk().files().keySet());
-            damages.put(machine, left.size());
-            lookWhetherWhole(machine);
+            corruptionCounts.put(machine, left.size());
+            clearIfRepaired(machine);
         }
     }
 
-    private void lookWhetherWhole(Machine machine) {
-        if (damages.getOrDefault(machine, 0) == 0) {
-            damages.remove(machine);
-            damagedSnapshots.remove(machine);
-            snapshotsAlone.remove(machine);
-            history.isWhole(machine);
+    private void clearIfRepaired(Machine machine) {
+        if (corruptionCounts.getOrDefault(machine, 0) == 0) {
+            corruptionCounts.remove(machine);
+            corruptSnapshots.remove(machine);
+            onlySnapshotsCorrupt.remove(machine);
+            history.markIntact(machine);
         }
     }
 
     /** Called after one online repair. Any further corruption may be in the same file, or not yet detected. */
-    void mendedOne(Machine machine) {
-        damages.computeIfPresent(machine, (m, count) -> count - 1);
-        lookWhetherWhole(machine);
+    void repairedOne(Machine machine) {
+        corruptionCounts.computeIfPresent(machine, (m, count) -> count - 1);
+        clearIfRepaired(machine);
     }
 
     /** Returns whether the disk failed so long ago that the member must have stopped. Call it periodically. */
-    boolean isFailureOverdue(Machine machine, long nowNanos, long patienceNanos) {
-        lookForSnapshots(machine);
+    boolean isFailureOverdue(Machine machine, long nowNanos, long timeoutNanos) {
+        recheckSnapshots(machine);
         Path failed = machine.disk().failed();
         // A segment that is being preallocated holds no data yet, so its failure only surfaces at the next write.
         if (failed == null || failed.toString().endsWith(".new")) {
             failedSince.remove(machine);
             return false;
         }
-        return nowNanos - failedSince.computeIfAbsent(machine, m -> nowNanos) > patienceNanos;
+        return nowNanos - failedSince.computeIfAbsent(machine, m -> nowNanos) > timeoutNanos;
     }
 }

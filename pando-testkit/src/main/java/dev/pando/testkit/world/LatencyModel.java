@@ -3,45 +3,45 @@ package dev.pando.testkit.world;
 import dev.pando.transport.testing.ManualScheduler;
 
 /** Models the latency of a machine's CPU or disk, either of which can be slowed down or stalled. */
-final class Pace {
+final class LatencyModel {
     private final ManualScheduler scheduler;
-    private final Dice dice;
+    private final Dice random;
     private final long usualNanos;
     private int slowness = 1;
-    private long standsUntilNanos;
+    private long stalledUntilNanos;
 
     /**
      * Creates the model.
      *
      * @param usualNanos the maximum latency without faults
      */
-    Pace(ManualScheduler scheduler, Dice dice, long usualNanos) {
+    LatencyModel(ManualScheduler scheduler, Dice random, long usualNanos) {
         this.scheduler = scheduler;
-        this.dice = dice;
+        this.random = random;
         this.usualNanos = usualNanos;
     }
 
     /** Returns a random delay until an operation requested now completes. */
     long delayNanos() {
-        long standing = Math.max(0, standsUntilNanos - scheduler.nowNanos());
-        return standing + dice.nextLong(usualNanos * slowness) + 1;
+        long stallNanos = Math.max(0, stalledUntilNanos - scheduler.nowNanos());
+        return stallNanos + random.nextLong(usualNanos * slowness) + 1;
     }
 
-    boolean isStanding() {
-        return standsUntilNanos > scheduler.nowNanos();
+    boolean isStalled() {
+        return stalledUntilNanos > scheduler.nowNanos();
     }
 
     void slowBy(int factor) {
         slowness = factor;
     }
 
-    void standFor(long nanos) {
-        standsUntilNanos = Math.max(standsUntilNanos, scheduler.nowNanos() + nanos);
+    void stallFor(long nanos) {
+        stalledUntilNanos = Math.max(stalledUntilNanos, scheduler.nowNanos() + nanos);
     }
 
     /** Ends any slowdown or stall. */
     void recover() {
         slowness = 1;
-        standsUntilNanos = 0;
+        stalledUntilNanos = 0;
     }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
  * Computes from log entries, given in order, the replicated time at which each client session expires. It is a simple
  * implementation based only on the log format, used as an independent check on the members' session tables.
  */
-public final class Leases {
+public final class SessionDeadlines {
     private final Map<Long, Lease> leases = new HashMap<>();
 
     private record Lease(long ttlMs, long untilMs) {}

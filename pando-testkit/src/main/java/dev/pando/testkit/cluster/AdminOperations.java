@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends admin operations to members and checks that their responses are truthful. */
-public final class Administration {
+public final class AdminOperations {
     /** An upper bound on how long a leader can delay an admin operation. */
     private static final long LATE_NANOS = 10_000_000_000L;
 
@@ -45,7 +45,7 @@ public final class Administration {
         }
     }
 
-    Administration(Cluster cluster, ClusterHistory history, LongSupplier nowNanos, Consumer<Violation> onViolation) {
+    AdminOperations(Cluster cluster, ClusterHistory history, LongSupplier nowNanos, Consumer<Violation> onViolation) {
         this.nowNanos = nowNanos;
         this.cluster = cluster;
         this.history = history;
@@ -53,7 +53,7 @@ public final class Administration {
     }
 
     /** Returns whether a running member has an admin operation in flight. */
-    public boolean isUnderWay() {
+    public boolean hasInFlight() {
         open.removeIf(Asked::isOver);
         return !open.isEmpty();
     }
@@ -174,13 +174,13 @@ public final class Administration {
     /** Returns the members that will never return but are still in the committed configuration. */
     public List<MemberId> lost() {
         return history.members().stream()
-                .filter(member -> isLost(cluster.standings().get(member.machine())))
+                .filter(member -> isLost(cluster.memberships().get(member.machine())))
                 .map(MemberHistory::id)
                 .filter(id -> cluster.committedConfiguration().contains(id))
                 .toList();
     }
 
-    private static boolean isLost(@Nullable Standing standing) {
-        return standing == Standing.LOST || standing == Standing.DEAD;
+    private static boolean isLost(@Nullable MembershipStatus membership) {
+        return membership == MembershipStatus.LOST || membership == MembershipStatus.DEAD;
     }
 }

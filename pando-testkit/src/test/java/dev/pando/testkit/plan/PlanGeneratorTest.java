@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-final class PlanDrawingTest {
+final class PlanGeneratorTest {
     private static final SimulationOptions DEFAULT = SimulationOptions.DEFAULT;
 
     @Test
@@ -34,7 +34,7 @@ final class PlanDrawingTest {
 
     private static long seedsWithMachines(SimulationOptions options) {
         return LongStream.rangeClosed(1, 300)
-                .filter(seed -> PlanDrawing.draw(options, seed).workload().hasMachines())
+                .filter(seed -> PlanGenerator.generate(options, seed).workload().hasMachines())
                 .count();
     }
 
@@ -48,7 +48,7 @@ final class PlanDrawingTest {
     private static List<FaultKind> kinds(SimulationOptions options) {
         return LongStream.rangeClosed(1, 300)
                 .boxed()
-                .flatMap(seed -> PlanDrawing.draw(options, seed).faults().stream())
+                .flatMap(seed -> PlanGenerator.generate(options, seed).faults().stream())
                 .map(PlannedFault::kind)
                 .toList();
     }

@@ -1,7 +1,7 @@
 package dev.pando.testkit.cluster;
 
 /** A machine's membership status in the simulated cluster. */
-public enum Standing {
+public enum MembershipStatus {
     /** The member is in the cluster or is joining. If it is down, it will be restarted. */
     MEMBER,
     /** The member has asked to leave or is being removed, and has not yet learned that it has left. */

@@ -4,7 +4,7 @@ import dev.pando.core.Ready;
 import dev.pando.core.Role;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.testkit.fault.Happenings;
+import dev.pando.testkit.fault.FaultListener;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
 import dev.pando.testkit.situation.Situation;
@@ -19,7 +19,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards the events of a run (roles, packets, commits and faults) to a {@link Trace}. */
-final class Drawing implements Observer, Happenings, NetworkTap {
+final class TraceReporter implements Observer, FaultListener, NetworkTap {
     private final World world;
     private final Trace trace;
     private final Map<Machine, String> roles = new HashMap<>();
@@ -27,7 +27,7 @@ final class Drawing implements Observer, Happenings, NetworkTap {
     private long spans;
     private long messages;
 
-    Drawing(World world, Trace trace) {
+    TraceReporter(World world, Trace trace) {
         this.world = world;
         this.trace = trace;
     }

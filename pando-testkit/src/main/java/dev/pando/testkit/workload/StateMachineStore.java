@@ -11,7 +11,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.situation.Reached;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
@@ -26,17 +26,17 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A store in which state machines consume the log and the library compacts it. */
-final class MachinesOnLog implements Store {
+final class StateMachineStore implements Store {
     /** The approximate size of a command in the log. */
     private static final int COMMAND_BYTES = 200;
 
     /** The interval between checks for halted state machines. */
-    private static final long LOOK_NANOS = 300_000_000;
+    private static final long POLL_NANOS = 300_000_000;
 
     private final World world;
     private final boolean readsByLease;
-    private final Dice dice;
-    private final Reached reached;
+    private final Dice random;
+    private final SituationCounter reached;
     private final LongUnaryOperator termAt;
     private final Consumer<Violation> onViolation;
 
@@ -51,15 +51,15 @@ final class MachinesOnLog implements Store {
      *
      * @param termAt returns the term of a committed entry
      */
-    MachinesOnLog(
+    StateMachineStore(
             World world,
             Plan.Workload plan,
-            Reached reached,
+            SituationCounter reached,
             LongUnaryOperator termAt,
             Consumer<Violation> onViolation) {
         this.world = world;
         this.readsByLease = plan.readsByLease();
-        this.dice = world.dice("consistency");
+        this.random = world.dice("consistency");
         this.reached = reached;
         this.termAt = termAt;
         this.onViolation = onViolation;
@@ -76,7 +76,7 @@ final class MachinesOnLog implements Store {
     /** Acts as an operator that watches the state machines and skips any command that they cannot apply. */
     @Override
     public void started(Machine machine, LocalMember member, Executor executor) {
-        lookAfter(machine, member, CompletableFuture.completedFuture(null));
+        skipHaltedCommands(machine, member, CompletableFuture.completedFuture(null));
     }
 
     /**
@@ -84,19 +84,19 @@ final class MachinesOnLog implements Store {
      *
      * @param before the previous skip request
      */
-    private void lookAfter(Machine machine, LocalMember member, CompletableFuture<?> before) {
-        world.time().schedule(LOOK_NANOS, () -> {
+    private void skipHaltedCommands(Machine machine, LocalMember member, CompletableFuture<?> before) {
+        world.time().schedule(POLL_NANOS, () -> {
             if (machine.member() != member) {
                 return;
             }
             long halted =
                     member.status().machines().map(MachinesStatus::haltedIndex).orElse(0L);
-            CompletableFuture<?> underWay = before;
+            CompletableFuture<?> inFlight = before;
             if (halted != 0 && before.isDone()) {
                 reached.reached(Situation.MACHINES_HALTED);
-                underWay = member.skipAsync(halted).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
+                inFlight = member.skipAsync(halted).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
             }
-            lookAfter(machine, member, underWay);
+            skipHaltedCommands(machine, member, inFlight);
         });
     }
 
@@ -136,7 +136,7 @@ final class MachinesOnLog implements Store {
     }
 
     private Consistency consistency() {
-        return readsByLease && dice.happens(700) ? Consistency.LEASE : Consistency.LINEARIZABLE;
+        return readsByLease && random.happens(700) ? Consistency.LEASE : Consistency.LINEARIZABLE;
     }
 
     @Override
@@ -190,7 +190,7 @@ final class MachinesOnLog implements Store {
             return false;
         }
         Payload payload = Payload.decode(entry.payload());
-        return !KeyValueMachine.isRefused(payload) && !KeyValueMachine.isTooMuch(payload);
+        return !KeyValueMachine.isRefused(payload) && !KeyValueMachine.isPoison(payload);
     }
 
     @Override
@@ -199,6 +199,6 @@ final class MachinesOnLog implements Store {
             throw new Violation("SameState", unanswered + " state machines did not return their state");
         }
         return KeyValues.writes(
-                committed.stream().filter(MachinesOnLog::tookEffect).toList());
+                committed.stream().filter(StateMachineStore::tookEffect).toList());
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * with arrivals and span starts with ends. The output is columnar: increasing numbers are delta-encoded, and each text
  * is stored once.
  */
-final class SpaceTime implements Trace {
+final class DiagramData implements Trace {
     /** Marks a message that never arrived or a span that never ended. */
     private static final long NEVER = -1;
 
@@ -23,42 +23,42 @@ final class SpaceTime implements Trace {
     private final List<TraceEvent.Machine> machines = new ArrayList<>();
 
     private final Column roleAt = new Column();
-    private final Numbers roleMachine = new Numbers();
-    private final Numbers roleName = new Numbers();
-    private final Numbers roleTerm = new Numbers();
+    private final LongList roleMachine = new LongList();
+    private final LongList roleName = new LongList();
+    private final LongList roleTerm = new LongList();
 
     // Used only for lookups, so iteration order does not matter.
     private final Map<Long, Integer> messageRows = new HashMap<>();
     private final Map<Long, Integer> spanRows = new HashMap<>();
 
     private final Column sentAt = new Column();
-    private final Numbers sentFrom = new Numbers();
-    private final Numbers sentTo = new Numbers();
-    private final Numbers sentText = new Numbers();
-    private final Numbers delay = new Numbers();
+    private final LongList sentFrom = new LongList();
+    private final LongList sentTo = new LongList();
+    private final LongList sentText = new LongList();
+    private final LongList delay = new LongList();
 
     /** Duplicate deliveries: the message's row, and the delay since it was sent. */
-    private final Numbers againRow = new Numbers();
+    private final LongList againRow = new LongList();
 
-    private final Numbers againDelay = new Numbers();
+    private final LongList againDelay = new LongList();
 
     private final Column markAt = new Column();
-    private final Numbers markMachine = new Numbers();
-    private final Numbers markKind = new Numbers();
-    private final Numbers markText = new Numbers();
+    private final LongList markMachine = new LongList();
+    private final LongList markKind = new LongList();
+    private final LongList markText = new LongList();
 
     private final Column spanAt = new Column();
-    private final Numbers spanEnd = new Numbers();
-    private final Numbers spanMachine = new Numbers();
-    private final Numbers spanText = new Numbers();
+    private final LongList spanEnd = new LongList();
+    private final LongList spanMachine = new LongList();
+    private final LongList spanText = new LongList();
 
     private TraceEvent.@Nullable Violated violated;
     private long endNanos;
 
     /** A column of delta-encoded timestamps, in nanoseconds. */
     private static final class Column {
-        private final Numbers differences = new Numbers();
-        private final Numbers values = new Numbers();
+        private final LongList differences = new LongList();
+        private final LongList values = new LongList();
         private long last;
 
         void add(long value) {
@@ -77,7 +77,7 @@ final class SpaceTime implements Trace {
     }
 
     static void write(Recording recording, Appendable out) throws IOException {
-        SpaceTime picture = new SpaceTime();
+        DiagramData picture = new DiagramData();
         recording.replay(picture);
         picture.write(new Json(out), recording);
     }

@@ -21,7 +21,7 @@ import dev.pando.testkit.Violation;
  * <p>This reduction is verified: afterwards, {@link #check} delivers each obsolete message to every member state in
  * which it counts as obsolete, and confirms that nothing changes.
  */
-final class Forgetting {
+final class ObsoleteMessages {
     private final CoreOptions options;
 
     /** The highest term within the bounds. */
@@ -33,7 +33,7 @@ final class Forgetting {
      */
     private final boolean mayBeRemoved;
 
-    Forgetting(Cluster cluster) {
+    ObsoleteMessages(Cluster cluster) {
         options = cluster.options;
         lastTerm = cluster.lastTerm();
         mayBeRemoved = cluster.bounds.changes() > 0 || cluster.bounds.jointChanges() > 0;
@@ -77,7 +77,7 @@ final class Forgetting {
     }
 
     /** Returns whether a step between these states can make a message obsolete. */
-    static boolean isOccasion(Member before, Member after) {
+    static boolean mayMakeObsolete(Member before, Member after) {
         return before.core.role() != after.core.role()
                 || before.core.term() != after.core.term()
                 || !before.disk.hardState().equals(after.disk.hardState());

@@ -6,7 +6,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.situation.Reached;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.World;
 import java.util.LinkedHashMap;
@@ -17,15 +17,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** A store in which an application on each machine listens to the log and compacts it. */
-final class ProgramsOnLog implements Store {
+final class RawLogStore implements Store {
     private final World world;
     private final Plan.Workload plan;
-    private final Reached reached;
+    private final SituationCounter reached;
 
     /** The application in each machine's current process. */
     private final Map<Machine, KeyValues> programs = new LinkedHashMap<>();
 
-    ProgramsOnLog(World world, Plan.Workload plan, Reached reached) {
+    RawLogStore(World world, Plan.Workload plan, SituationCounter reached) {
         this.world = world;
         this.plan = plan;
         this.reached = reached;

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Counts how often each situation occurred in a run. */
-public final class Reached {
+public final class SituationCounter {
     private final Map<Situation, Integer> counts = new EnumMap<>(Situation.class);
     private final Consumer<Situation> onFirst;
 
@@ -16,7 +16,7 @@ public final class Reached {
      *
      * @param onFirst called on the first occurrence of each situation
      */
-    public Reached(Consumer<Situation> onFirst) {
+    public SituationCounter(Consumer<Situation> onFirst) {
         this.onFirst = onFirst;
     }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * Generates a plan from a seed, including which kinds of fault are enabled and how often each occurs (swarm testing).
  */
-public final class PlanDrawing {
+public final class PlanGenerator {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
 
@@ -43,14 +43,14 @@ public final class PlanDrawing {
     /** How many of 1,000 seeds mix two versions. */
     private static final int TWO_VERSIONS_PER_MILLE = 250;
 
-    private PlanDrawing() {}
+    private PlanGenerator() {}
 
     /** Generates the plan for a seed. */
-    public static Plan draw(SimulationOptions options, long seed) {
-        Dice dice = Dice.forPurpose(seed, "plan");
-        int members = members(options, dice);
-        int electionTimeoutMs = 200 + 20 * dice.nextInt(41);
-        long maxDelayNanos = dice.skewed(MILLI / 2, 20 * MILLI);
+    public static Plan generate(SimulationOptions options, long seed) {
+        Dice random = Dice.forPurpose(seed, "plan");
+        int members = members(options, random);
+        int electionTimeoutMs = 200 + 20 * random.nextInt(41);
+        long maxDelayNanos = random.skewed(MILLI / 2, 20 * MILLI);
         long minDelayNanos = maxDelayNanos / 10;
         Plan.Workload workload = workload(options, Dice.forPurpose(seed, "workload plan"));
         long faultNanos = options.faultTime().toNanos();
@@ -62,70 +62,70 @@ public final class PlanDrawing {
                 maxDelayNanos,
                 faults(options, Dice.forPurpose(seed, "fault plan"), faultNanos),
                 faultNanos,
-                dice.happens(300),
+                random.happens(300),
                 workload,
                 olderPerMille(options, Dice.forPurpose(seed, "versions")));
     }
 
-    private static int olderPerMille(SimulationOptions options, Dice dice) {
+    private static int olderPerMille(SimulationOptions options, Dice random) {
         boolean isUpgraded =
-                dice.happens(TWO_VERSIONS_PER_MILLE) && !options.faults().isEmpty();
-        return isUpgraded ? dice.nextInt(100, 600) : 0;
+                random.happens(TWO_VERSIONS_PER_MILLE) && !options.faults().isEmpty();
+        return isUpgraded ? random.nextInt(100, 600) : 0;
     }
 
     /** Chooses the cluster size. Three is the most likely, because it is the most common in practice. */
-    private static int members(SimulationOptions options, Dice dice) {
-        int atLeast = dice.happens(100) ? 1 : 2;
-        int drawn =
-                dice.happens(400) ? 3 : Math.max(atLeast, dice.nextInt(options.minMembers(), options.maxMembers() + 1));
+    private static int members(SimulationOptions options, Dice random) {
+        int atLeast = random.happens(100) ? 1 : 2;
+        int chosen =
+                random.happens(400) ? 3 : Math.max(atLeast, random.nextInt(options.minMembers(), options.maxMembers() + 1));
         int limit = options.plan().members() == 0
                 ? options.maxMembers()
                 : options.plan().members();
-        return Math.min(limit, Math.max(options.minMembers(), Math.min(options.maxMembers(), drawn)));
+        return Math.min(limit, Math.max(options.minMembers(), Math.min(options.maxMembers(), chosen)));
     }
 
     /**
      * Uses the production limits for half of the seeds, and otherwise limits small enough to be reached. Pre-vote is
      * sometimes disabled, because it can mask bugs in elections.
      */
-    private static CoreOptions bounds(Dice dice) {
+    private static CoreOptions bounds(Dice random) {
         CoreOptions usual = CoreOptions.DEFAULT;
-        if (dice.nextBoolean()) {
+        if (random.nextBoolean()) {
             return usual;
         }
         return new CoreOptions(
                 usual.tickMs(),
                 usual.electionTicks(),
                 usual.heartbeatTicks(),
-                (int) dice.skewed(100, 20_000),
-                (int) dice.skewed(1, 20),
-                (int) dice.skewed(200, 50_000),
-                dice.skewed(2_000, 200_000),
-                dice.skewed(0, 50_000),
-                dice.happens(700));
+                (int) random.skewed(100, 20_000),
+                (int) random.skewed(1, 20),
+                (int) random.skewed(200, 50_000),
+                random.skewed(2_000, 200_000),
+                random.skewed(0, 50_000),
+                random.happens(700));
     }
 
-    private static Plan.Workload workload(SimulationOptions options, Dice dice) {
+    private static Plan.Workload workload(SimulationOptions options, Dice random) {
         int max = options.maxOperationsPerSecond();
-        int perSecond = Math.max(1, dice.nextInt(max / 2, max + 1));
-        int memberClients = dice.nextInt(2, 9);
-        int remoteClients = dice.nextInt(0, 4);
+        int perSecond = Math.max(1, random.nextInt(max / 2, max + 1));
+        int memberClients = random.nextInt(2, 9);
+        int remoteClients = random.nextInt(0, 4);
         long thinkNanos = SECOND * (memberClients + remoteClients) / perSecond;
-        int keys = dice.nextInt(1, 12);
-        int readPercent = dice.nextInt(10, 60);
-        int depth = dice.nextInt(1, 6);
-        int maxPayloadBytes = dice.happens(100) ? 20_000 : dice.nextInt(20, 400);
-        int compactEvery = dice.happens(COMPACTING_PER_MILLE) ? (int) dice.skewed(20, 1_000) : 0;
-        long sessionTtlMs = dice.happens(SHORT_SESSIONS_PER_MILLE) ? dice.skewed(1_000, 10_000) : 900_000;
-        boolean drawsMachines = dice.happens(MACHINES_PER_MILLE);
+        int keys = random.nextInt(1, 12);
+        int readPercent = random.nextInt(10, 60);
+        int depth = random.nextInt(1, 6);
+        int maxPayloadBytes = random.happens(100) ? 20_000 : random.nextInt(20, 400);
+        int compactEvery = random.happens(COMPACTING_PER_MILLE) ? (int) random.skewed(20, 1_000) : 0;
+        long sessionTtlMs = random.happens(SHORT_SESSIONS_PER_MILLE) ? random.skewed(1_000, 10_000) : 900_000;
+        boolean choosesMachines = random.happens(MACHINES_PER_MILLE);
         boolean hasMachines =
                 switch (options.logUse()) {
-                    case ANY -> drawsMachines;
+                    case ANY -> choosesMachines;
                     case MACHINES -> true;
                     case RAW -> false;
                 };
-        boolean machinesGiveViews = dice.nextBoolean();
-        boolean readsByLease = hasMachines && dice.nextBoolean();
+        boolean machinesGiveViews = random.nextBoolean();
+        boolean readsByLease = hasMachines && random.nextBoolean();
         return new Plan.Workload(
                 memberClients,
                 remoteClients,
@@ -138,41 +138,41 @@ public final class PlanDrawing {
                 sessionTtlMs,
                 hasMachines,
                 machinesGiveViews,
-                dice.happens(SLOW_SNAPSHOTS_PER_MILLE) ? dice.skewed(256 << 10, 16 << 20) : 0,
+                random.happens(SLOW_SNAPSHOTS_PER_MILLE) ? random.skewed(256 << 10, 16 << 20) : 0,
                 readsByLease);
     }
 
-    private static List<PlannedFault> faults(SimulationOptions options, Dice dice, long faultNanos) {
-        Map<FaultKind, Integer> weights = weights(options, dice);
+    private static List<PlannedFault> faults(SimulationOptions options, Dice random, long faultNanos) {
+        Map<FaultKind, Integer> weights = weights(options, random);
         int sum = weights.values().stream().mapToInt(Integer::intValue).sum();
         // 0.65 to 1.5 faults per second, which leaves time for progress between them.
-        long count = sum == 0 ? 0 : faultNanos * (65 + dice.nextInt(85)) / (100 * SECOND);
+        long count = sum == 0 ? 0 : faultNanos * (65 + random.nextInt(85)) / (100 * SECOND);
         List<Long> times = new ArrayList<>();
         for (long i = 0; i < count; i++) {
-            times.add(dice.nextLong(faultNanos));
+            times.add(random.nextLong(faultNanos));
         }
         Collections.sort(times);
         List<PlannedFault> faults = new ArrayList<>();
         for (long at : times) {
-            FaultKind kind = kind(weights, dice.nextInt(sum));
-            faults.add(new PlannedFault(faults.size(), at, kind, lasts(kind, dice), dice.nextLong()));
+            FaultKind kind = kind(weights, random.nextInt(sum));
+            faults.add(new PlannedFault(faults.size(), at, kind, lasts(kind, random), random.nextLong()));
         }
         return faults;
     }
 
-    private static Map<FaultKind, Integer> weights(SimulationOptions options, Dice dice) {
+    private static Map<FaultKind, Integer> weights(SimulationOptions options, Dice random) {
         Map<FaultKind, Integer> weights = new EnumMap<>(FaultKind.class);
         List<FaultKind> all = new ArrayList<>(options.faults());
         Collections.sort(all);
         for (FaultKind kind : all) {
-            int weight = 1 + dice.nextInt(10);
+            int weight = 1 + random.nextInt(10);
             boolean often = options.often().contains(kind);
-            if (dice.happens(often ? OFTEN_PER_MILLE : KIND_PER_MILLE)) {
+            if (random.happens(often ? OFTEN_PER_MILLE : KIND_PER_MILLE)) {
                 weights.put(kind, often ? OFTEN_WEIGHT * weight : weight);
             }
         }
         while (weights.size() < Math.min(MIN_KINDS, all.size())) {
-            weights.putIfAbsent(dice.oneOf(all), 1 + dice.nextInt(10));
+            weights.putIfAbsent(random.oneOf(all), 1 + random.nextInt(10));
         }
         return weights;
     }
@@ -188,15 +188,15 @@ public final class PlanDrawing {
         throw new IllegalStateException("The random value " + ticket + " exceeds the sum of the weights.");
     }
 
-    private static long lasts(FaultKind kind, Dice dice) {
+    private static long lasts(FaultKind kind, Dice random) {
         return switch (kind) {
-            case BLACKOUT -> dice.skewed(10 * MILLI, SECOND);
-            case PAUSE, STALLED_DISK -> dice.skewed(20 * MILLI, 4 * SECOND);
-            case FLAPPING -> dice.skewed(SECOND, 4 * SECOND);
+            case BLACKOUT -> random.skewed(10 * MILLI, SECOND);
+            case PAUSE, STALLED_DISK -> random.skewed(20 * MILLI, 4 * SECOND);
+            case FLAPPING -> random.skewed(SECOND, 4 * SECOND);
             case LOSS, REPETITION, REORDERING, SLOW_NETWORK, SLOW_DISK, SLOW_PROCESSOR, CLOCK_DRIFT ->
-                dice.skewed(SECOND, 8 * SECOND);
-            case FULL_DISK -> dice.skewed(100 * MILLI, 5 * SECOND);
-            default -> dice.skewed(10 * MILLI, 5 * SECOND);
+                random.skewed(SECOND, 8 * SECOND);
+            case FULL_DISK -> random.skewed(100 * MILLI, 5 * SECOND);
+            default -> random.skewed(10 * MILLI, 5 * SECOND);
         };
     }
 }

@@ -4,7 +4,7 @@ import dev.pando.testkit.world.Machine;
 import org.jspecify.annotations.Nullable;
 
 /** Receives descriptions of injected faults, for the trace. */
-public interface Happenings {
+public interface FaultListener {
     /** Reports an instantaneous event on a machine, or on the whole cluster if {@code machine} is null. */
     void happened(@Nullable Machine machine, String what);
 

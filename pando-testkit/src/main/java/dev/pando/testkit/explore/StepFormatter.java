@@ -16,10 +16,10 @@ import dev.pando.testkit.Violation;
 import java.util.List;
 
 /** Formats each step of a counterexample as one line. Members are named A, B, C and so on. */
-final class Description {
+final class StepFormatter {
     private final Model model;
 
-    Description(Model model) {
+    StepFormatter(Model model) {
         this.model = model;
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which further faults the cluster can survive. Every configuration that any member may act on must keep a
  * quorum that can come back.
  */
-public final class Margin {
+public final class QuorumGuard {
     private final Cluster cluster;
     private final ClusterHistory history;
 
@@ -26,7 +26,7 @@ public final class Margin {
      */
     private final Set<Machine> known = new LinkedHashSet<>();
 
-    Margin(Cluster cluster, ClusterHistory history) {
+    QuorumGuard(Cluster cluster, ClusterHistory history) {
         this.cluster = cluster;
         this.history = history;
     }
@@ -42,16 +42,16 @@ public final class Margin {
 
     /** Returns whether the machine is certain to stay. An unconfirmed removal may still take effect. */
     private boolean isToStay(Machine machine) {
-        return cluster.standings().get(machine) == Standing.MEMBER
+        return cluster.memberships().get(machine) == MembershipStatus.MEMBER
                 && !cluster.mayBeRemoved(machine)
-                && !cluster.disks().hasDamage(machine);
+                && !cluster.disks().hasCorruption(machine);
     }
 
     /**
      * Returns whether this member may lose its data permanently. Every configuration that a member may act on must keep
      * a quorum without the lost members.
      */
-    public boolean maySpare(Machine machine) {
+    public boolean mayLoseData(Machine machine) {
         if (isChanging() || machine.member() == null || isLastKnown(machine)) {
             return false;
         }
@@ -69,14 +69,14 @@ public final class Margin {
     }
 
     /** Keeps some of the stopped machines down permanently, as long as the rest form a quorum. */
-    public void buryMinority(Dice dice) {
+    public void crashMinorityPermanently(Dice random) {
         for (Machine machine : cluster.down()) {
-            boolean isSpare = cluster.with(Standing.LEAVING).isEmpty()
+            boolean isSpare = cluster.with(MembershipStatus.LEAVING).isEmpty()
                     && !cluster.administration().mayChange()
                     && !isLastKnown(machine)
                     && configurations().stream().allMatch(configuration -> keepsQuorum(configuration, machine));
-            if (isSpare && dice.nextBoolean()) {
-                cluster.bury(machine);
+            if (isSpare && random.nextBoolean()) {
+                cluster.crashPermanently(machine);
             }
         }
     }
@@ -101,7 +101,7 @@ public final class Margin {
 
     /** Returns whether a membership change is in progress or may still take effect. */
     private boolean isChanging() {
-        return !cluster.with(Standing.LEAVING).isEmpty()
+        return !cluster.with(MembershipStatus.LEAVING).isEmpty()
                 || cluster.isSettling()
                 || cluster.administration().mayChange();
     }
@@ -154,10 +154,10 @@ public final class Margin {
 
     /** Checks the member as well as its machine, which may have a new member by now. */
     private boolean isLost(MemberHistory member) {
-        Standing standing = cluster.standings().getOrDefault(member.machine(), Standing.LOST);
-        return standing == Standing.LOST
-                || standing == Standing.DEAD
+        MembershipStatus membership = cluster.memberships().getOrDefault(member.machine(), MembershipStatus.LOST);
+        return membership == MembershipStatus.LOST
+                || membership == MembershipStatus.DEAD
                 || member.isDamaged()
-                || cluster.disks().hasDamage(member.machine());
+                || cluster.disks().hasCorruption(member.machine());
     }
 }

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A planned fault at the moment of its injection.
  *
- * @param dice the fault's own random source, so that omitting other faults does not change its target
+ * @param random the fault's own random source, so that omitting other faults does not change its target
  */
-record Strike(FaultKind kind, long lastsNanos, Dice dice) {
-    static Strike of(PlannedFault fault) {
-        return new Strike(fault.kind(), fault.lastsNanos(), new Dice(fault.luck()));
+record Injection(FaultKind kind, long lastsNanos, Dice random) {
+    static Injection of(PlannedFault fault) {
+        return new Injection(fault.kind(), fault.lastsNanos(), new Dice(fault.seed()));
     }
 
     /** Picks the favourite half of the time, and otherwise a random machine. Returns null if the list is empty. */
@@ -22,8 +22,8 @@ record Strike(FaultKind kind, long lastsNanos, Dice dice) {
         if (machines.isEmpty()) {
             return null;
         }
-        boolean prefers = dice.nextBoolean();
-        Machine any = dice.oneOf(machines);
+        boolean prefers = random.nextBoolean();
+        Machine any = random.oneOf(machines);
         return prefers && favourite != null && machines.contains(favourite) ? favourite : any;
     }
 }
