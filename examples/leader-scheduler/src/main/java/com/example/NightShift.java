@@ -40,7 +40,8 @@ public final class NightShift implements AutoCloseable {
         try {
             candidacy.token().ifPresent(job);
         } catch (RuntimeException e) {
-            System.err.println("The job failed and will be retried at the next interval: " + e); // an uncaught exception would cancel the schedule
+            // An uncaught exception would cancel the schedule.
+            System.err.println("The job failed and will be retried at the next interval: " + e);
         }
     }
 

@@ -272,7 +272,7 @@ final class Run implements Cluster.Host {
             MemberHistory known = history.on(machine);
             if (member == null
                     || known == null
-                    || known.durable().size() != last) { // the others can commit before this member has written the entries
+                    || known.durable().size() != last) { // the others can commit without its disk
                 return false;
             }
             Status status = member.status();

@@ -93,11 +93,12 @@ final class KeyValueMachine implements StateMachine<byte[], KeyValueMachine.Answ
     @Override
     public Answer apply(CommandContext context, byte[] command) {
         Payload payload = Payload.decode(command);
+        // The library handles these messages as data, so rewording them can change the run that a seed produces.
         if (isRefused(payload)) {
-            throw new CommandRejectedException("The value " + payload.value() + " is rejected.");
+            throw new CommandRejectedException("The value " + payload.value() + " is refused.");
         }
         if (isPoison(payload)) {
-            throw new IllegalStateException("The value " + payload.value() + " triggers a simulated failure.");
+            throw new IllegalStateException("The value " + payload.value() + " is too much.");
         }
         commands.add(new Command(context.index(), ByteBuffer.wrap(command.clone())));
         digest = 31 * digest + context.random().nextLong() + context.timeMs();

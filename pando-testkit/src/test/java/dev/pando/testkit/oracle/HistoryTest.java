@@ -60,7 +60,8 @@ final class HistoryTest {
         assertThatThrownBy(() -> history.completed(write, 20, new Written(1, 1)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage(
-                        "The outcome of client 3's write k=7 (failed, invoked at 0.00000001 s) has already been recorded.");
+                        "The outcome of client 3's write k=7 (failed, invoked at 0.00000001 s)"
+                                + " has already been recorded.");
         assertThatThrownBy(() -> history.unknown(write)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> history.failed(write)).isInstanceOf(IllegalStateException.class);
     }

@@ -198,7 +198,8 @@ final class LinearizabilityTest {
         assertThat(why.sentence())
                 .endsWith(
                         "after that the key holds 8, and client 1's compare-and-set k from 7 to 9 (acknowledged at index 3"
-                                + " of term 1, 0.000005 s to 0.000006 s) cannot be linearized; 7 was written by client 0's write k=7"
+                                + " of term 1, 0.000005 s to 0.000006 s)"
+                                + " cannot be linearized; 7 was written by client 0's write k=7"
                                 + " (acknowledged at index 1 of term 1, 0.000001 s to 0.000002 s)");
     }
 
@@ -438,7 +439,8 @@ final class LinearizabilityTest {
         String sentence =
                 "no order of the calls on key k explains the results: 2 of them can be ordered, the last"
                         + " being client 0's write k=8 (acknowledged at index 2 of term 1, 0.000003 s to 0.000004 s); after that"
-                        + " the key holds 8, and client 1's read k (found 7, 0.000006 s to 0.000007 s) cannot be linearized; 7 was written by"
+                        + " the key holds 8, and client 1's read k (found 7, 0.000006 s to 0.000007 s)"
+                        + " cannot be linearized; 7 was written by"
                         + " client 0's write k=7 (acknowledged at index 1 of term 1, 0.000001 s to 0.000002 s)";
         assertThat(why)
                 .isEqualTo(new Counterexample(

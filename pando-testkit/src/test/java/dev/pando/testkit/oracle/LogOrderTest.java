@@ -63,7 +63,7 @@ final class LogOrderTest {
         assertThat(violation()).isEqualTo("none");
         assertThat(violation(SEVEN_AT_1)).isEqualTo("none");
         assertThat(violation(SEVEN_AT_1, new CommittedWrite(2, 1, 7)))
-                .isEqualTo("exactly once: client 0's write k=7 (outcome unknown, invoked at 0.000001 s) stands in the"
+                .isEqualTo("exactly once: client 0's write k=7 (outcome unknown, invoked at 0.000001 s) is in the"
                         + " log twice: 7 at index 1 of term 1, and 7 at index 2 of term 1");
     }
 
