@@ -9,15 +9,15 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.LogOptions;
 import dev.pando.testkit.cluster.Cluster;
-import dev.pando.testkit.cluster.Standing;
+import dev.pando.testkit.cluster.MembershipStatus;
 import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
 import dev.pando.testkit.invariant.Invariants;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.plan.PlanDrawing;
-import dev.pando.testkit.situation.Reached;
+import dev.pando.testkit.plan.PlanGenerator;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situations;
 import dev.pando.testkit.trace.Trace;
 import dev.pando.testkit.workload.Clients;
@@ -39,8 +39,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: the cluster is grown, clients begin, faults come about as planned; then everything is healed, and the cluster
- * must serve again and agree.
+ * One simulation run. It grows the cluster, starts the clients and injects the planned faults. It then heals all faults
+ * and checks that the cluster serves requests again and that its members agree.
  */
 final class Run implements Cluster.Host {
     private static final long MILLI = 1_000_000;
@@ -48,17 +48,17 @@ final class Run implements Cluster.Host {
     private static final long SLICE_NANOS = 20 * MILLI;
     private static final long SCAN_NANOS = 5 * SECOND;
 
-    /** A pause and a stalled disk may come in between. */
+    /** How long a member may keep running after a disk failure. Allows for a pause and a stalled disk. */
     private static final long FAIL_STOP_NANOS = 15 * SECOND;
 
     private static final long GROW_NANOS = 60 * SECOND;
     private static final long AFTERMATH_NANOS = 3 * SECOND;
     private static final long SETTLE_NANOS = 60 * SECOND;
 
-    /** Many times what the busiest slice of a good run has. */
+    /** Detects livelock. Many times the number of tasks in the busiest time slice of a healthy run. */
     private static final int MAX_TASKS_PER_SLICE = 500_000;
 
-    /** How many members are preferred as leaders, more or less. */
+    /** The share of members that get a non-default leader priority. */
     private static final int PREFERRED_PER_MILLE = 300;
 
     private final SimulationOptions options;
@@ -68,10 +68,10 @@ final class Run implements Cluster.Host {
     private final ClusterHistory history;
     private final Cluster cluster;
     private final Load load;
-    private final Drawing drawing;
+    private final TraceReporter reporter;
     private final Faults faults;
     private final Fingerprint fingerprint;
-    private final Reached reached;
+    private final SituationCounter reached;
     private final LeaderCount leaders = new LeaderCount();
     private @Nullable Violation violation;
     private long lastScanNanos;
@@ -79,7 +79,7 @@ final class Run implements Cluster.Host {
     Run(SimulationOptions options, long seed, Trace trace, @Nullable ProgramUnderTest<?> test) {
         this.options = options;
         this.seed = seed;
-        plan = PlanDrawing.draw(options, seed);
+        plan = PlanGenerator.generate(options, seed);
         world = new World(
                 seed,
                 test == null ? Clients.memberOptions(memberOptions(plan), plan.workload()) : memberOptions(plan),
@@ -87,21 +87,21 @@ final class Run implements Cluster.Host {
                 MemoryOptions.defaults().withDelays(plan.minDelayNanos(), plan.maxDelayNanos()));
         world.setUnfilledFrom(world.dice("files of the log").oneOf(List.of(1, 1_000, LogOptions.UNFILLED_FROM)));
         history = new ClusterHistory(this::violated);
-        drawing = new Drawing(world, trace);
-        reached = new Reached(drawing::situation);
+        reporter = new TraceReporter(world, trace);
+        reached = new SituationCounter(reporter::situation);
         int preferred =
-                plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // a leader is a matter of elections alone otherwise
+                plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // without faults, only elections choose the leader
         cluster = new Cluster(world, preferred, plan.olderPerMille(), history, this, reached, this::violated);
         load = load(test);
-        faults = new Faults(world, cluster, history, drawing, plan.workload().readsByLease());
+        faults = new Faults(world, cluster, history, reporter, plan.workload().readsByLease());
         fingerprint = new Fingerprint(world);
         Invariants.of(history, world.time()::nowNanos, plan.electionTimeoutMs() / CoreOptions.DEFAULT.electionTicks())
                 .forEach(history::add);
-        Situations.spotters(history, reached, faults::isPartitioned).forEach(history::add);
+        Situations.detectors(history, reached, faults::isPartitioned).forEach(history::add);
         history.add(fingerprint);
         history.add(leaders);
         if (trace != Trace.NONE) {
-            history.add(drawing);
+            history.add(reporter);
         }
     }
 
@@ -119,10 +119,10 @@ final class Run implements Cluster.Host {
                 : new ProgramLoad<>(world, cluster, plan.workload(), operations, test);
     }
 
-    /** So fast that all that members have stored is read several times in a run. */
+    /** High enough that each member scrubs all its data several times per run. */
     private static final int SCRUB_BYTES_PER_SECOND = 16 << 20;
 
-    /** Where logs are compacted segments are small, so that there is something to drop. */
+    /** Runs that compact the log use small segments, so that compaction has segments to delete. */
     private static RaftOptions memberOptions(Plan plan) {
         RaftOptions options = Raft.options()
                 .electionTimeout(Duration.ofMillis(plan.electionTimeoutMs()))
@@ -132,7 +132,7 @@ final class Run implements Cluster.Host {
         return rate == 0 ? options : options.snapshotBytesPerSecond(rate);
     }
 
-    /** The first thing that was found stays: what follows may be its consequence. */
+    /** Keeps only the first violation, because later ones may be its consequences. */
     private void violated(Violation found) {
         if (violation == null) {
             violation = found;
@@ -142,17 +142,17 @@ final class Run implements Cluster.Host {
     SimulationResult run() {
         try {
             grow();
-            breakThings();
+            injectFaults();
             heal();
-            judge();
+            verify();
         } catch (Violation found) {
             violated(found);
         } catch (RuntimeException | StackOverflowError broken) {
-            violated(new Violation("Simulation", "something let an exception out: " + broken, broken));
+            violated(new Violation("Simulation", "uncaught exception: " + broken, broken));
         }
         Violation found = violation;
         if (found != null) {
-            drawing.violated(found);
+            reporter.violated(found);
         }
         return result();
     }
@@ -173,18 +173,18 @@ final class Run implements Cluster.Host {
                 fingerprint.hash());
     }
 
-    // The parts of a run
+    // Phases of a run
 
     private void grow() {
-        cluster.found();
-        while (cluster.standings().size() < plan.members()) {
-            await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster grows");
+        cluster.bootstrap();
+        while (cluster.memberships().size() < plan.members()) {
+            await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to add its next member");
             cluster.join(false);
         }
-        await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster has grown");
+        await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to reach its planned size");
     }
 
-    private void breakThings() {
+    private void injectFaults() {
         plan.faults().stream()
                 .filter(fault -> options.plan().allows(fault.number()))
                 .forEach(faults::plan);
@@ -195,32 +195,32 @@ final class Run implements Cluster.Host {
     private void heal() {
         faults.healAll();
         if (plan.leavesMinorityDead()) {
-            cluster.margin().buryMinority(world.dice("burial"));
+            cluster.quorumGuard().crashMinorityPermanently(world.dice("burial"));
         }
         cluster.down().forEach(cluster::start);
         cluster.upgrade();
         pass(AFTERMATH_NANOS);
-        cluster.guideTheLost();
+        cluster.restartStrandedMembers();
         load.stop();
-        await(this::isSettled, SETTLE_NANOS, "everything is healed, and all have the same log");
+        await(this::isSettled, SETTLE_NANOS, "all members to have the same log after the faults were healed");
         List<CompletableFuture<?>> probes = load.probes(cluster.running());
         await(
                 () -> probes.stream().allMatch(CompletableFuture::isDone) && isSettled(),
                 SETTLE_NANOS,
-                "everything is healed, and each member and client appends and reads");
+                "every member and client to append and read after the faults were healed");
         probes.forEach(Run::hasSucceeded);
-        await(this::isQuiet, SETTLE_NANOS, "nothing piles up any more");
+        await(this::isQuiet, SETTLE_NANOS, "the task and network queues to drain");
     }
 
     private static void hasSucceeded(CompletableFuture<?> probe) {
         try {
             probe.join();
         } catch (CompletionException | CancellationException e) {
-            throw new Violation("Liveness", "everything is healed, and a caller still gets " + e.getMessage(), e);
+            throw new Violation("Liveness", "a call failed after all faults were healed: " + e.getMessage(), e);
         }
     }
 
-    private void judge() {
+    private void verify() {
         check();
         history.scan();
         check();
@@ -236,7 +236,7 @@ final class Run implements Cluster.Host {
         }
         cluster.running().forEach(machine -> load.checkIsSame(machine, history.committed()));
         pass(SLICE_NANOS);
-        load.judge(history.committed());
+        load.verify(history.committed());
     }
 
     private void hasStored(MemberHistory member) {
@@ -244,23 +244,23 @@ final class Run implements Cluster.Host {
         try {
             stored = member.stored();
         } catch (IOException e) {
-            throw new Violation("SameLog", member + " can't read its log: " + e.getMessage(), e);
+            throw new Violation("SameLog", member + " cannot read its log: " + e.getMessage(), e);
         }
         List<LogEntry> committed = history.committed();
         if (!stored.equals(committed.subList((int) member.baseIndex(), committed.size()))) {
-            throw new Violation("SameLog", member + " has something else on disk than what is committed");
+            throw new Violation("SameLog", member + " has a log on disk that differs from the committed log");
         }
     }
 
-    // How far it is
+    // Progress checks
 
     private boolean isSettled() {
         cluster.down().forEach(cluster::start);
         cluster.upgrade();
         if (!cluster.down().isEmpty()
                 || cluster.isSettling()
-                || cluster.administration().isUnderWay()
-                || !cluster.with(Standing.LEAVING).isEmpty()
+                || cluster.administration().hasInFlight()
+                || !cluster.with(MembershipStatus.LEAVING).isEmpty()
                 || cluster.leader() == null
                 || cluster.misplaced() != null
                 || !cluster.isLevelRaised()) {
@@ -272,7 +272,7 @@ final class Run implements Cluster.Host {
             MemberHistory known = history.on(machine);
             if (member == null
                     || known == null
-                    || known.durable().size() != last) { // others may commit without its disk
+                    || known.durable().size() != last) { // the others can commit without its disk
                 return false;
             }
             Status status = member.status();
@@ -293,14 +293,14 @@ final class Run implements Cluster.Host {
 
     // Time
 
-    /** Lets time pass until something is so; it must be within a bound. */
+    /** Advances virtual time until the condition holds. Reports a liveness violation after the timeout. */
     private void await(BooleanSupplier condition, long withinNanos, String what) {
         long end = world.nowNanos() + withinNanos;
         while (!condition.getAsBoolean()) {
             if (world.nowNanos() >= end) {
                 throw new Violation(
                         "Liveness",
-                        "not within " + withinNanos / SECOND + " s after " + what + " would be possible; now "
+                        "timed out after " + withinNanos / SECOND + " s waiting for " + what + "; current state: "
                                 + describe());
             }
             pass(SLICE_NANOS);
@@ -326,7 +326,8 @@ final class Run implements Cluster.Host {
             world.time().runNext();
             check();
             if (++tasks > MAX_TASKS_PER_SLICE) {
-                throw new Violation("Liveness", "time stands still: there is always something more to do at once");
+                throw new Violation("Liveness",
+                        "livelock: tasks keep scheduling further tasks, so virtual time does not advance");
             }
         }
         world.time().runFor(end - world.nowNanos());
@@ -340,9 +341,9 @@ final class Run implements Cluster.Host {
 
     private String describe() {
         StringBuilder text = new StringBuilder();
-        cluster.standings().forEach((machine, standing) -> {
+        cluster.memberships().forEach((machine, membership) -> {
             LocalMember member = machine.member();
-            text.append(machine).append(' ').append(standing).append(' ');
+            text.append(machine).append(' ').append(membership).append(' ');
             MemberHistory known = history.on(machine);
             text.append(member == null || known == null ? "down" : known);
             if (member != null && known != null && known.isUp()) {
@@ -355,36 +356,36 @@ final class Run implements Cluster.Host {
         });
         String misplaced = cluster.misplaced();
         text.append(misplaced == null ? "" : misplaced + "; ");
-        return text + "committed up to " + history.committedIndex() + ", " + load.open() + " operations open";
+        return text + "committed up to " + history.committedIndex() + ", " + load.open() + " operations pending";
     }
 
-    // What becomes of machines
+    // Machine lifecycle callbacks
 
     @Override
     public void started(Machine machine, LocalMember member, Executor executor) {
-        drawing.machine(machine);
-        drawing.started(machine);
+        reporter.machine(machine);
+        reporter.started(machine);
         load.memberStarted(machine, member, executor);
     }
 
     @Override
     public void ended(Machine machine) {
         load.memberEnded(machine);
-        drawing.down(machine);
+        reporter.down(machine);
     }
 
     @Override
     public void stopped(Machine machine) {
         load.memberStopped(machine);
-        drawing.down(machine);
+        reporter.down(machine);
     }
 
     @Override
     public void noted(Machine machine, String what) {
-        drawing.happened(machine, what);
+        reporter.happened(machine, what);
     }
 
-    /** Counts how often somebody else became leader. */
+    /** Counts leader changes. */
     private static final class LeaderCount implements Observer {
         private static final int TERMS_AT_LEAST = 15;
 
@@ -396,12 +397,16 @@ final class Run implements Cluster.Host {
             return Math.max(0, leaders - 1);
         }
 
-        /** Elections come of faults, and of nothing else: with pre-vote and stickiness there are fewer than faults. */
+        /**
+         * Checks that only faults cause elections. With pre-vote and leader stickiness, there are fewer elections than
+         * faults.
+         */
         void check(int faults) {
             int most = TERMS_AT_LEAST + faults * 3 / 2;
             if (lastTerm > most) {
                 throw new Violation(
-                        "StableLeadership", "after " + faults + " faults the term is " + lastTerm + ", above " + most);
+                        "StableLeadership", "too many elections: after " + faults + " faults the term is "
+                                + lastTerm + ", above the limit of " + most);
             }
         }
 

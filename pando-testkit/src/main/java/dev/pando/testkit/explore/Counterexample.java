@@ -7,13 +7,13 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The way to a violation, gone once more: only fingerprints were kept of it. Members may be called otherwise than when it
- * was found.
+ * Reconstructs the path to a violation by replaying it, since only fingerprints of its states were stored. Member names
+ * may be permuted relative to the original path.
  */
 final class Counterexample {
     private final Model model;
     private final Visited visited;
-    private final Description description;
+    private final StepFormatter description;
     private final List<String> trace = new ArrayList<>();
     private final World world;
     private final World next;
@@ -21,19 +21,19 @@ final class Counterexample {
     Counterexample(Model model, Visited visited) {
         this.model = model;
         this.visited = visited;
-        description = new Description(model);
+        description = new StepFormatter(model);
         world = new World(model.cluster.bounds.members());
         next = new World(model.cluster.bounds.members());
     }
 
-    /** A line for each step; the last one is the violation that some step from {@code state} is. */
+    /** Returns one line per step. The last line is the violation caused by a step from {@code state}. */
     List<String> trace(int state) {
-        Deque<Integer> way = new ArrayDeque<>();
+        Deque<Integer> path = new ArrayDeque<>();
         for (int at = state; visited.parent(at) != Visited.NONE; at = visited.parent(at)) {
-            way.addFirst(at);
+            path.addFirst(at);
         }
         model.start(world);
-        for (int at : way) {
+        for (int at : path) {
             goTo(visited.fingerprint(at));
         }
         fail();
@@ -52,12 +52,12 @@ final class Counterexample {
             }
         });
         if (!isFound[0]) {
-            throw new IllegalStateException("The way to the violation was lost after " + trace);
+            throw new IllegalStateException("Could not reconstruct the path to the violation after " + trace);
         }
         world.set(next);
     }
 
-    /** The step that fails either can't be computed, or is no good in this world. */
+    /** Finds the failing step, which either throws when computed or violates a property in this world. */
     private void fail() {
         try {
             model.successors.forEach(

@@ -1,8 +1,8 @@
 package dev.pando.testkit.explore;
 
 /**
- * The cluster as a graph: worlds, the steps that lead from one to others, and their fingerprints. Made anew it gives the
- * same numbers in the same order.
+ * The state graph of the cluster: its worlds (global states), the steps between them and their fingerprints. Numbering
+ * is deterministic, so a new instance assigns the same numbers in the same order.
  */
 final class Model {
     final Cluster cluster;
@@ -12,7 +12,7 @@ final class Model {
     final Fingerprints fingerprints;
     final Successors successors;
     private final WorldProperties properties;
-    private final Forgetting forgetting;
+    private final ObsoleteMessages obsolete;
 
     Model(Bounds bounds) {
         cluster = new Cluster(bounds);
@@ -26,7 +26,7 @@ final class Model {
         histories = new Histories(permutations);
         fingerprints = new Fingerprints(bounds, permutations, locals, messages, histories);
         successors = new Successors(cluster, locals, messages);
-        forgetting = new Forgetting(cluster);
+        obsolete = new ObsoleteMessages(cluster);
         properties = new WorldProperties(cluster.logs, locals, messages, histories);
     }
 
@@ -40,16 +40,16 @@ final class Model {
                         ? nothing
                         : nothing.withCommitted(committed, 0, cluster.logs.length(committed), 1));
         if (cluster.bounds.start().isLed()) {
-            new Opening(this, world).led();
+            new InitialElection(this, world).led();
         }
     }
 
     /**
-     * Takes a step from {@code world}, and checks it.
+     * Applies a step to {@code world} and checks the properties.
      *
-     * @param position of the message that the step takes from those under way, or {@link Successors#NO_MESSAGE}
-     * @param after is made what the world is then
-     * @return false if all that can come of it can come without it: it takes a message, and changes nothing else
+     * @param position the position of the in-flight message that the step consumes, or {@link Successors#NO_MESSAGE}
+     * @param after receives the resulting world
+     * @return false if the step only consumes a message, so that everything reachable after it is reachable without it
      */
     boolean take(World world, int actor, LocalStep step, int position, int used, World after) {
         int history = properties.check(world, actor, step);
@@ -60,7 +60,7 @@ final class Model {
         if (position != Successors.NO_MESSAGE) {
             remove(after, position);
         }
-        if (locals.mayForget(world.members[actor], step.next())) {
+        if (locals.mayObsolete(world.members[actor], step.next())) {
             forget(after, actor);
         }
         int before = after.messageCount;
@@ -101,17 +101,17 @@ final class Model {
     private boolean isOver(World world, int message) {
         Member receiver = locals.get(world.members[messages.to(message)]);
         Member sender = locals.get(world.members[messages.from(message)]);
-        return forgetting.isOver(receiver, sender, messages.get(message));
+        return obsolete.isOver(receiver, sender, messages.get(message));
     }
 
-    /** Checks that nothing was forgotten that matters. */
-    void checkForgotten() {
+    /** Verifies that no message discarded as obsolete could have had an effect. */
+    void checkDiscarded() {
         for (int member = 0; member < locals.count(); member++) {
             Member receiver = locals.get(member);
             int number = Cluster.number(receiver.core.self());
             for (int message = 0; message < messages.count() && locals.isRepresentative(member); message++) {
                 if (messages.to(message) == number) {
-                    forgetting.check(receiver, messages.get(message));
+                    obsolete.check(receiver, messages.get(message));
                 }
             }
         }

@@ -11,9 +11,9 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Brings planned faults about, counts those that did come about, and heals everything in the end. */
+/** Injects the planned faults, counts those that were injected, and heals them all at the end of the run. */
 public final class Faults {
-    private static final long BRING_BACK_NANOS = 1_000_000_000;
+    private static final long RESTART_INTERVAL_NANOS = 1_000_000_000;
 
     private final World world;
     private final Cluster cluster;
@@ -22,43 +22,47 @@ public final class Faults {
     private final DiskFaults disks;
     private final MembershipFaults membership;
     private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
-    private final Dice dice;
+    private final Dice random;
     private boolean isOver;
 
-    /** @param areClocksSound whether clocks may be relied on for leases */
-    public Faults(World world, Cluster cluster, ClusterHistory history, Happenings happenings, boolean areClocksSound) {
+    /**
+     * Creates the injectors.
+     *
+     * @param areClocksReliable whether clocks must stay accurate enough for leases
+     */
+    public Faults(World world, Cluster cluster, ClusterHistory history, FaultListener listener, boolean areClocksReliable) {
         this.world = world;
         this.cluster = cluster;
-        network = new NetworkFaults(world, cluster, happenings);
-        processes = new ProcessFaults(world, cluster, happenings, () -> isOver, areClocksSound);
+        network = new NetworkFaults(world, cluster, listener);
+        processes = new ProcessFaults(world, cluster, listener, () -> isOver, areClocksReliable);
         history.add(processes);
-        disks = new DiskFaults(world, cluster, history, happenings);
-        membership = new MembershipFaults(cluster, history, network, processes, happenings);
-        dice = world.dice("who comes back");
-        bringBack();
+        disks = new DiskFaults(world, cluster, history, listener);
+        membership = new MembershipFaults(cluster, history, network, processes, listener);
+        random = world.dice("who comes back");
+        restartPeriodically();
     }
 
-    /** Most faults say when their victims come back; who is down for another reason does so sooner or later. */
-    private void bringBack() {
-        world.time().schedule(BRING_BACK_NANOS, () -> {
+    /** Periodically restarts stopped members. Most faults schedule their own restart; this covers the rest. */
+    private void restartPeriodically() {
+        world.time().schedule(RESTART_INTERVAL_NANOS, () -> {
             if (!isOver) {
-                cluster.down().stream().filter(machine -> dice.happens(150)).forEach(cluster::start);
-                bringBack();
+                cluster.down().stream().filter(machine -> random.happens(150)).forEach(cluster::start);
+                restartPeriodically();
             }
         });
     }
 
-    /** Will come about at its time from now on, if anything is there that it can befall. */
+    /** Schedules a fault, relative to now. It is skipped if there is no suitable target at that time. */
     public void plan(PlannedFault fault) {
         world.time().schedule(fault.atNanos(), () -> {
-            if (!isOver && comesAbout(Strike.of(fault))) {
+            if (!isOver && inject(Injection.of(fault))) {
                 counts.merge(fault.kind(), 1, Integer::sum);
             }
         });
     }
 
-    private boolean comesAbout(Strike strike) {
-        return switch (strike.kind()) {
+    private boolean inject(Injection injection) {
+        return switch (injection.kind()) {
             case CRASH,
                     CRASH_IN_WRITE,
                     CRASH_IN_INSTALL,
@@ -67,7 +71,7 @@ public final class Faults {
                     PAUSE,
                     SLOW_PROCESSOR,
                     CLOCK_DRIFT,
-                    CLOCK_JUMP -> processes.strike(strike);
+                    CLOCK_JUMP -> processes.inject(injection);
             case PARTITION,
                     ISOLATION,
                     ONE_WAY,
@@ -77,7 +81,7 @@ public final class Faults {
                     LOSS,
                     REPETITION,
                     REORDERING,
-                    SLOW_NETWORK -> network.strike(strike);
+                    SLOW_NETWORK -> network.inject(injection);
             case SLOW_DISK,
                     STALLED_DISK,
                     FAILED_WRITE,
@@ -86,28 +90,28 @@ public final class Faults {
                     FLIPPED_READ,
                     BIT_ROT,
                     TRUNCATED_FILE,
-                    MISDIRECTED_WRITE -> disks.strike(strike);
+                    MISDIRECTED_WRITE -> disks.inject(injection);
             case JOIN, LEAVE, WIPE, TRANSFER, REMOVE, REMOVE_DEAD, RECONFIGURE, REPLACE, MOVE ->
-                membership.strike(strike);
+                membership.inject(injection);
         };
     }
 
-    /** By kind, those that came about. */
+    /** Returns the number of injected faults by kind. */
     public Map<FaultKind, Integer> counts() {
         return Collections.unmodifiableMap(counts);
     }
 
-    /** Whether some way is cut. */
+    /** Returns whether any network link is cut. */
     public boolean isPartitioned() {
         return network.isPartitioned();
     }
 
-    /** Nothing goes wrong any more, and everybody who is down and can comes back. */
+    /** Stops injecting faults and heals the network, the machines and their disks. */
     public void healAll() {
         isOver = true;
         network.healAll();
         world.machines().forEach(Machine::recover);
-        for (Machine machine : cluster.standings().keySet()) {
+        for (Machine machine : cluster.memberships().keySet()) {
             machine.disk().recover();
             cluster.disks().noteFull(machine, false);
         }

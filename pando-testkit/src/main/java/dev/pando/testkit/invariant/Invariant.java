@@ -4,11 +4,11 @@ import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.Observer;
 import org.jspecify.annotations.Nullable;
 
-/** Something that must hold at every step, whatever happens. Its class's name is that of its violations. */
+/** A property that must hold at every step. Violations are reported under the simple name of the subclass. */
 abstract class Invariant implements Observer {
 
-    /** Demands something; the sentence is only made where it is not so. */
-    @SuppressWarnings("AnnotateFormatMethod") // the annotation is not among the dependencies
+    /** Throws a violation unless the condition holds. The message is formatted only on failure. */
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
     final void check(boolean holds, String sentence, @Nullable Object... arguments) {
         if (!holds) {
             throw new Violation(getClass().getSimpleName(), sentence.formatted(arguments));

@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 
-/**
- * Writes JSON that can stand inside an HTML script element: in ASCII, and without any character that means something
- * there.
- */
+/** Writes JSON that is safe inside an HTML script element: ASCII only, with HTML special characters escaped. */
 final class Json {
     private static final String PLAIN = "<>&'\"\\";
 
@@ -53,7 +50,7 @@ final class Json {
         return this;
     }
 
-    Json numbers(Numbers numbers) throws IOException {
+    Json numbers(LongList numbers) throws IOException {
         out.append('[');
         for (int i = 0; i < numbers.size(); i++) {
             if (i > 0) {

@@ -6,7 +6,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.oracle.Operation;
-import dev.pando.testkit.situation.Reached;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.Dice;
 import java.util.ArrayList;
@@ -17,26 +17,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * What a machine makes of the log: a map, built anew from the member's snapshot on, or the first entry, whenever its process
- * starts. It uses what any program would: the publisher of the log, the synchroniser, and compaction.
+ * An application that builds a map from the log. At each process start it rebuilds the map from the member's snapshot
+ * or from the first entry. It uses the same APIs as any application: the log's publisher, the synchroniser and
+ * compaction.
  */
 final class KeyValues {
     private final Member member;
 
-    /** By key. */
+    /** The latest value of each key. */
     private final Map<Integer, Long> values = new HashMap<>();
 
-    private final Dice dice;
+    private final Dice random;
     private final int compactEvery;
     private final EntryList list;
 
-    /** The log is compacted when this entry comes; 0 for never. */
+    /** The index at which to compact the log next, or 0 for never. */
     private long compactAt;
 
-    /** @param compactEvery so many entries, more or less; 0 for never */
-    KeyValues(Member member, Executor executor, Dice dice, int compactEvery, Reached reached) {
+    /**
+     * Starts consuming the member's log.
+     *
+     * @param compactEvery the approximate number of entries between compactions; 0 for never
+     */
+    KeyValues(Member member, Executor executor, Dice random, int compactEvery, SituationCounter reached) {
         this.member = member;
-        this.dice = dice;
+        this.random = random;
         this.compactEvery = compactEvery;
         compactLater(0);
         this.list = EntryList.of(member, executor, new EntryList.Reader() {
@@ -61,7 +66,7 @@ final class KeyValues {
     }
 
     private void compactLater(long index) {
-        compactAt = compactEvery == 0 ? 0 : index + dice.nextInt(compactEvery / 2, 2 * compactEvery);
+        compactAt = compactEvery == 0 ? 0 : index + random.nextInt(compactEvery / 2, 2 * compactEvery);
     }
 
     private void compactIfDue(long index) {
@@ -79,7 +84,7 @@ final class KeyValues {
         member.sync().ack(entry.index());
     }
 
-    /** {@link Operation#ABSENT} if there is none. */
+    /** Returns the key's value, or {@link Operation#ABSENT}. */
     long value(int key) {
         return values.getOrDefault(key, Operation.ABSENT);
     }
@@ -88,7 +93,7 @@ final class KeyValues {
         return list.entries();
     }
 
-    /** The writes in a log. */
+    /** Returns the writes in a log. */
     static List<CommittedWrite> writes(List<LogEntry> log) {
         List<CommittedWrite> writes = new ArrayList<>();
         for (LogEntry entry : log) {

@@ -11,24 +11,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One process on a machine, from a start to its end: all that a member touches. */
+/**
+ * One simulated process, from start to end. It provides a member's whole environment: loops, disk, network and random
+ * numbers.
+ */
 final class SimulatedProcess implements Environment {
     private final World world;
     private final Machine machine;
-    private final Dice dice;
+    private final Dice random;
     private final CoreObserver witness;
     private final int highestLevel;
 
-    /** How the names of those loops end that a slow disk makes slow. */
+    /** The name suffixes of the event loops that a slow disk affects. */
     private static final List<String> DISK_LOOPS = List.of("-writer", "-reader", "-filler", "-snapshots");
 
     private final MemoryTransport transport;
     private final List<SimulatedLoop> loops = new ArrayList<>();
 
-    SimulatedProcess(World world, Machine machine, Dice dice, CoreObserver witness, int highestLevel) {
+    SimulatedProcess(World world, Machine machine, Dice random, CoreObserver witness, int highestLevel) {
         this.world = world;
         this.machine = machine;
-        this.dice = dice;
+        this.random = random;
         this.witness = witness;
         this.highestLevel = highestLevel;
         this.transport = world.network().transport(machine.host());
@@ -36,11 +39,11 @@ final class SimulatedProcess implements Environment {
 
     @Override
     public EventLoop loop(String name, Consumer<Throwable> onFailure) {
-        boolean isMachines = name.endsWith("-machines"); // which write snapshots between commands
-        boolean waitsForDisk = DISK_LOOPS.stream().anyMatch(name::endsWith) || (isMachines && dice.nextBoolean());
-        Pace ofDisk = name.endsWith("-snapshots") || isMachines ? machine.snapshotPace() : machine.diskPace();
+        boolean isMachines = name.endsWith("-machines"); // state machines write snapshots between commands
+        boolean waitsForDisk = DISK_LOOPS.stream().anyMatch(name::endsWith) || (isMachines && random.nextBoolean());
+        LatencyModel ofDisk = name.endsWith("-snapshots") || isMachines ? machine.snapshotPace() : machine.diskPace();
         Consumer<Throwable> heard = failure -> {
-            machine.owner().broke(machine, failure); // whatever else comes of it
+            machine.owner().broke(machine, failure); // reported however the member handles it
             onFailure.accept(failure);
         };
         return waitsForDisk || isMachines
@@ -48,12 +51,12 @@ final class SimulatedProcess implements Environment {
                 : loop(machine.pace(), heard);
     }
 
-    /** A loop that ends with the process. */
-    SimulatedLoop loop(Pace pace, Consumer<Throwable> onFailure) {
+    /** Creates an event loop that ends with the process. */
+    SimulatedLoop loop(LatencyModel pace, Consumer<Throwable> onFailure) {
         return loop(pace, onFailure, () -> {});
     }
 
-    private SimulatedLoop loop(Pace pace, Consumer<Throwable> onFailure, Runnable afterEach) {
+    private SimulatedLoop loop(LatencyModel pace, Consumer<Throwable> onFailure, Runnable afterEach) {
         SimulatedLoop loop = new SimulatedLoop(world.time(), machine.clock(), pace, onFailure, afterEach);
         loops.add(loop);
         return loop;
@@ -96,7 +99,7 @@ final class SimulatedProcess implements Environment {
 
     @Override
     public long random() {
-        long bits = dice.nextLong();
+        long bits = random.nextLong();
         return bits == 0 ? 1 : bits;
     }
 
@@ -105,12 +108,12 @@ final class SimulatedProcess implements Environment {
         transport.close();
     }
 
-    /** Tasks that wait on its loops. */
+    /** Returns the number of tasks queued on the process's event loops. */
     int backlog() {
         return loops.stream().mapToInt(SimulatedLoop::length).sum();
     }
 
-    /** It does nothing more, and closes nothing. */
+    /** Ends the process abruptly, without any cleanup by its member. */
     void end() {
         loops.forEach(SimulatedLoop::close);
         transport.crash();

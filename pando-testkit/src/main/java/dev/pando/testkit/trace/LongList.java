@@ -2,8 +2,8 @@ package dev.pando.testkit.trace;
 
 import java.util.Arrays;
 
-/** A growing column of numbers, unboxed: there are hundreds of thousands. */
-final class Numbers {
+/** A growable list of unboxed longs. A trace has hundreds of thousands of values. */
+final class LongList {
     private long[] values = new long[16];
     private int size;
 

@@ -4,7 +4,7 @@ import dev.pando.core.Ready;
 import dev.pando.core.Role;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.testkit.fault.Happenings;
+import dev.pando.testkit.fault.FaultListener;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
 import dev.pando.testkit.situation.Situation;
@@ -18,8 +18,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a trace what happens. */
-final class Drawing implements Observer, Happenings, NetworkTap {
+/** Forwards the events of a run (roles, packets, commits and faults) to a {@link Trace}. */
+final class TraceReporter implements Observer, FaultListener, NetworkTap {
     private final World world;
     private final Trace trace;
     private final Map<Machine, String> roles = new HashMap<>();
@@ -27,12 +27,12 @@ final class Drawing implements Observer, Happenings, NetworkTap {
     private long spans;
     private long messages;
 
-    Drawing(World world, Trace trace) {
+    TraceReporter(World world, Trace trace) {
         this.world = world;
         this.trace = trace;
     }
 
-    /** A machine is there. Also has the network tell of its packets, where somebody draws them. */
+    /** Reports a new machine. If the run is traced, also taps the network so that packets are reported. */
     void machine(Machine machine) {
         if (hosts.putIfAbsent(machine.host(), machine.number()) == null) {
             trace.machine(world.nowNanos(), machine.number(), machine.host());
@@ -81,7 +81,7 @@ final class Drawing implements Observer, Happenings, NetworkTap {
     void down(Machine machine) {
         if (roles.remove(machine) != null) {
             trace.role(world.nowNanos(), machine.number(), "down", 0);
-            trace.mark(world.nowNanos(), machine.number(), Trace.Mark.STOP, "its process is gone");
+            trace.mark(world.nowNanos(), machine.number(), Trace.Mark.STOP, "process ended");
         }
     }
 

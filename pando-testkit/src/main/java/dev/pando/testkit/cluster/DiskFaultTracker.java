@@ -1,0 +1,144 @@
+package dev.pando.testkit.cluster;
+
+import dev.pando.testkit.history.ClusterHistory;
+import dev.pando.testkit.world.Machine;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Tracks injected disk faults, in order to decide whether they explain a member's failure. */
+public final class DiskFaultTracker {
+    private final ClusterHistory history;
+
+    /**
+     * Machines with a failing or full disk since their member last started successfully. The member may stop, and is
+     * then restarted.
+     */
+    private final Set<Machine> failing = new HashSet<>();
+
+    private final Set<Machine> full = new HashSet<>();
+
+    /**
+     * The number of unrepaired corruptions on each machine; absent if there are none. The member may stop, and may
+     * permanently refuse to start.
+     */
+    private final Map<Machine, Integer> corruptionCounts = new HashMap<>();
+
+    private final Set<Machine> everCorrupted = new HashSet<>();
+
+    /** The corrupted snapshot files, the latest of which may still be in use. */
+    private final Map<Machine, Set<Path>> corruptSnapshots = new HashMap<>();
+
+    /** Machines on which only snapshots are corrupt. */
+    private final Set<Machine> onlySnapshotsCorrupt = new HashSet<>();
+
+    /** When each disk failure was first observed. */
+    private final Map<Machine, Long> failedSince = new HashMap<>();
+
+    DiskFaultTracker(ClusterHistory history) {
+        this.history = history;
+    }
+
+    /** Records that a write, fsync or read on the machine is about to fail. */
+    public void noteFailing(Machine machine) {
+        failing.add(machine);
+    }
+
+    /** Records that the machine's disk is full, or has space again. */
+    public void noteFull(Machine machine, boolean isFull) {
+        if (isFull) {
+            full.add(machine);
+            failing.add(machine);
+        } else {
+            full.remove(machine);
+        }
+    }
+
+    boolean isFull(Machine machine) {
+        return full.contains(machine);
+    }
+
+    /** Records that a file on the machine is about to be corrupted. */
+    public void noteCorruption(Machine machine, Path file) {
+        history.suspect(machine);
+        everCorrupted.add(machine);
+        corruptionCounts.merge(machine, 1, Integer::sum);
+        if (file.toString().endsWith(".snapshot")) {
+            corruptSnapshots.computeIfAbsent(machine, m -> new HashSet<>()).add(file);
+        } else {
+            onlySnapshotsCorrupt.remove(machine);
+        }
+    }
+
+    boolean hasCorruption(Machine machine) {
+        return corruptionCounts.containsKey(machine);
+    }
+
+    /**
+     * Returns whether the machine ever had corruption. A crash can bring back an obsolete corrupt file that had been
+     * deleted.
+     */
+    boolean wasCorrupted(Machine machine) {
+        return everCorrupted.contains(machine);
+    }
+
+    boolean hasTrouble(Machine machine) {
+        return failing.contains(machine) || hasCorruption(machine);
+    }
+
+    /** Called when the machine's member has started. */
+    void started(Machine machine) {
+        if (!full.contains(machine)) {
+            failing.remove(machine);
+        }
+    }
+
+    void ended(Machine machine) {
+        failedSince.remove(machine);
+    }
+
+    /** Called after a startup repair of the log, which does not check snapshots. */
+    void repaired(Machine machine) {
+        onlySnapshotsCorrupt.add(machine);
+        recheckSnapshots(machine);
+    }
+
+    /** If only snapshots are corrupt, checks which still exist: a corrupt one can be replaced without any event. */
+    private void recheckSnapshots(Machine machine) {
+        if (onlySnapshotsCorrupt.contains(machine)) {
+            Set<Path> left = corruptSnapshots.computeIfAbsent(machine, m -> new HashSet<>());
+            left.retainAll(machine.disk().files().keySet());
+            corruptionCounts.put(machine, left.size());
+            clearIfRepaired(machine);
+        }
+    }
+
+    private void clearIfRepaired(Machine machine) {
+        if (corruptionCounts.getOrDefault(machine, 0) == 0) {
+            corruptionCounts.remove(machine);
+            corruptSnapshots.remove(machine);
+            onlySnapshotsCorrupt.remove(machine);
+            history.markIntact(machine);
+        }
+    }
+
+    /** Called after one online repair. Any further corruption may be in the same file, or not yet detected. */
+    void repairedOne(Machine machine) {
+        corruptionCounts.computeIfPresent(machine, (m, count) -> count - 1);
+        clearIfRepaired(machine);
+    }
+
+    /** Returns whether the disk failed so long ago that the member must have stopped. Call it periodically. */
+    boolean isFailureOverdue(Machine machine, long nowNanos, long timeoutNanos) {
+        recheckSnapshots(machine);
+        Path failed = machine.disk().failed();
+        // A segment that is being preallocated holds no data yet, so its failure only surfaces at the next write.
+        if (failed == null || failed.toString().endsWith(".new")) {
+            failedSince.remove(machine);
+            return false;
+        }
+        return nowNanos - failedSince.computeIfAbsent(machine, m -> nowNanos) > timeoutNanos;
+    }
+}

@@ -1,0 +1,29 @@
+package dev.pando.testkit.fault;
+
+import dev.pando.testkit.FaultKind;
+import dev.pando.testkit.plan.PlannedFault;
+import dev.pando.testkit.world.Dice;
+import dev.pando.testkit.world.Machine;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A planned fault at the moment of its injection.
+ *
+ * @param random the fault's own random source, so that omitting other faults does not change its target
+ */
+record Injection(FaultKind kind, long lastsNanos, Dice random) {
+    static Injection of(PlannedFault fault) {
+        return new Injection(fault.kind(), fault.lastsNanos(), new Dice(fault.seed()));
+    }
+
+    /** Picks the favourite half of the time, and otherwise a random machine. Returns null if the list is empty. */
+    @Nullable Machine victim(List<Machine> machines, @Nullable Machine favourite) {
+        if (machines.isEmpty()) {
+            return null;
+        }
+        boolean prefers = random.nextBoolean();
+        Machine any = random.oneOf(machines);
+        return prefers && favourite != null && machines.contains(favourite) ? favourite : any;
+    }
+}
