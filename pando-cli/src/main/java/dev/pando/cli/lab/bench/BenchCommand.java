@@ -25,25 +25,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Loads a cluster, and says how many operations it bears, and how long each takes. */
+/** {@code pando bench}: measures the throughput and latency of a cluster. */
 @Command(
         name = "bench",
         description = {
-            "Loads a cluster whose members all run in this process, or with --processes each in one of its own, on"
-                    + " loopback, and says how many operations a second it bears, and how long each takes. Every entry is on"
-                    + " the disks of a majority before it is acknowledged.",
-            "With --in-flight so many operations are under way at a time: the cluster is asked no more than it can bear. With"
-                    + " --rate so many are due each second whatever becomes of them, and latency counts from when one was"
-                    + " due, so that a stall shows in all that were due meanwhile.",
-            "With --json each run is an object on a line of its own: operation, at, members, processes and tls (true or false),"
-                    + " clients (with --processes), payload, inFlight or rate,"
-                    + " seconds, operations, failed, perSecond, p50Us, p90Us, p99Us, p999Us and maxUs in microseconds,"
-                    + " cpuUsPerOperation and allocatedBytesPerOperation of all processes together, whoever begins the operations"
-                    + " included, syncsPerOperation of all members' logs together, mostOnDiskBytes of the member that"
-                    + " had most, seen once a second. What a Java can't tell of itself is left out."
+            "Measures the throughput and latency of a local cluster.",
+            "Members run on loopback, in this process or, with --processes, in one process each. Every entry is"
+                    + " durable on a majority before it is acknowledged.",
+            "--in-flight keeps a fixed number of operations in flight (closed loop). --rate schedules a fixed number"
+                    + " per second (open loop) and measures latency from the scheduled time, so a stall shows in"
+                    + " every operation that it delays.",
+            "With --json, each run is one object per line: operation, at, members, processes and tls (booleans),"
+                    + " clients (with --processes), payload, inFlight or rate, seconds, operations, failed,"
+                    + " perSecond, p50Us, p90Us, p99Us, p999Us and maxUs (microseconds), cpuUsPerOperation and"
+                    + " allocatedBytesPerOperation (all processes, including the load generator), syncsPerOperation"
+                    + " (all members' logs), mostOnDiskBytes (peak of any member, sampled every second). Metrics"
+                    + " that the JVM does not provide are omitted."
         })
 public final class BenchCommand implements Callable<Integer> {
-    /** The name of the map. */
+    /** The name of the replicated map used for puts and reads. */
     static final String MAP = "bench";
 
     private static final int WARM_UP_IN_FLIGHT = 256;
@@ -53,7 +53,7 @@ public final class BenchCommand implements Callable<Integer> {
     private static final int MAX_KEYS = 10_000_000;
     private static final int MAX_CLIENTS = 1_000;
     private static final int CLIENTS = 4;
-    /** A client keeps whoever wants more waiting. */
+    /** The client's in-flight limit; further calls block. */
     private static final int MAX_IN_FLIGHT_OF_CLIENT = 1_024;
 
     private final CliContext environment;
@@ -68,7 +68,7 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--operation",
             paramLabel = "WHAT",
             defaultValue = "append",
-            description = "append (to the log), put or read (a key of a map). Default: append.")
+            description = "append (to the log), put or read (a map key). Default: append.")
     private What operation = What.append;
 
     @Option(
@@ -76,34 +76,34 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "HOW",
             defaultValue = "linearizable",
             converter = ConsistencyConverter.class,
-            description = "linearizable, lease or local: how --operation read reads. Default: linearizable.")
+            description = "Consistency for --operation read: linearizable, lease or local. Default: linearizable.")
     private Consistency reads = Consistency.LINEARIZABLE;
 
     @Option(
             names = "--at",
             paramLabel = "MEMBER",
             defaultValue = "leader",
-            description = "Which member is asked: leader or follower. Default: leader.")
+            description = "Member that receives the requests: leader or follower. Default: leader.")
     private LoadedCluster.Where at = LoadedCluster.Where.leader;
 
-    @Option(names = "--members", paramLabel = "N", defaultValue = "3", description = "1 to 9. Default: 3.")
+    @Option(names = "--members", paramLabel = "N", defaultValue = "3", description = "Cluster size, 1 to 9. Default: 3.")
     private int members;
 
     @Option(
             names = "--processes",
             description =
-                    "Run each member in a process of its own, whose Java has the flags of this one; clients in this"
-                            + " process load them.")
+                    "Run each member in its own process, with this JVM's flags. Clients in this process generate the"
+                            + " load.")
     private boolean processes;
 
-    @Option(names = "--tls", description = "Have members and clients speak TLS, with certificates made for this run.")
+    @Option(names = "--tls", description = "Use TLS, with certificates generated for this run.")
     private boolean tls;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
-            description = "How many clients share the load, with --processes: each has " + MAX_IN_FLIGHT_OF_CLIENT
-                    + " operations under way at most. Default: " + CLIENTS + ".")
+            description = "Number of clients, with --processes. Each has at most " + MAX_IN_FLIGHT_OF_CLIENT
+                    + " operations in flight. Default: " + CLIENTS + ".")
     private @Nullable Integer clients;
 
     @Option(
@@ -111,38 +111,38 @@ public final class BenchCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "N",
             description =
-                    "How many operations are under way at a time; several numbers, separated by commas, are several runs"
-                            + " on one cluster. Default: 1,16,256,4096.")
+                    "Number of operations in flight. A comma-separated list gives several runs on the same cluster."
+                            + " Default: 1,16,256,4096.")
     private @Nullable List<Integer> inFlight;
 
-    @Option(names = "--rate", paramLabel = "N", description = "How many operations are due each second.")
+    @Option(names = "--rate", paramLabel = "N", description = "Operations to schedule per second.")
     private @Nullable Integer rate;
 
     @Option(
             names = "--payload",
             paramLabel = "BYTES",
             defaultValue = "256",
-            description = "Of an entry, or of a value. Default: 256.")
+            description = "Size of each entry or value. Default: 256.")
     private int payload;
 
     @Option(
             names = "--keys",
             paramLabel = "N",
             defaultValue = "10000",
-            description = "Of the map, for put and read. Default: 10000.")
+            description = "Number of map keys, for put and read. Default: 10000.")
     private int keys;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
             defaultValue = "5",
-            description = "With " + WARM_UP_IN_FLIGHT + " operations under way, before the first run. Default: 5.")
+            description = "Warm-up time before the first run, with " + WARM_UP_IN_FLIGHT + " in flight. Default: 5.")
     private int warmUpSeconds;
 
-    @Option(names = "--seconds", paramLabel = "N", defaultValue = "10", description = "Of each run. Default: 10.")
+    @Option(names = "--seconds", paramLabel = "N", defaultValue = "10", description = "Duration of each run. Default: 10.")
     private int seconds;
 
-    /** What is done. */
+    /** The operation to benchmark. */
     enum What {
         append,
         put,
@@ -182,7 +182,7 @@ public final class BenchCommand implements Callable<Integer> {
             for (Pace pace : paces()) {
                 narrator.say("%s for %d s", pace, seconds);
                 try (LoadGenerator generator = pace.begin(begun, cluster::usage)) {
-                    generator.intervalOf(1); // what was before has ended, and this has begun
+                    generator.intervalOf(1); // let the new load reach a steady state
                     long mostOnDisk = 0;
                     for (int second = 0; second < seconds; second++) {
                         Thread.sleep(1_000);
@@ -193,7 +193,7 @@ public final class BenchCommand implements Callable<Integer> {
                     if (interval.failed() > 0) {
                         environment
                                 .err()
-                                .println("pando bench: operations failed, the last since " + generator.lastFailure());
+                                .println("pando bench: some operations failed; last error: " + generator.lastFailure());
                     }
                     show(pace, interval, mostOnDisk, table);
                 }
@@ -208,7 +208,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     private void check() {
         load.checkMembers(members);
-        load.check(inFlight == null || rate == null, "--in-flight and --rate are two ways to load; give one");
+        load.check(inFlight == null || rate == null, "--in-flight and --rate are mutually exclusive; specify only one");
         for (int count : inFlight == null ? List.<Integer>of() : inFlight) {
             load.checkRange("--in-flight", count, 1, MAX_IN_FLIGHT);
         }
@@ -217,13 +217,13 @@ public final class BenchCommand implements Callable<Integer> {
         }
         load.check(
                 payload >= 0 && payload <= tuning.maxEntryBytes() / 2,
-                "--payload is 0 to half of --max-entry, not " + payload);
-        load.check(clients == null || processes, "--clients are for --processes");
+                "--payload must be 0 to half of --max-entry, not " + payload);
+        load.check(clients == null || processes, "--clients requires --processes");
         load.checkRange("--clients", clients(), 1, MAX_CLIENTS);
         int most = processes ? paces().stream().mapToInt(Pace::inFlight).max().orElse(0) : 0;
         load.check(
                 most <= clients() * MAX_IN_FLIGHT_OF_CLIENT,
-                "--in-flight " + most + " takes more --clients: each has " + MAX_IN_FLIGHT_OF_CLIENT + " at most");
+                "--in-flight " + most + " needs more --clients: the limit per client is " + MAX_IN_FLIGHT_OF_CLIENT);
         load.checkRange("--keys", keys, 1, MAX_KEYS);
         load.checkRange("--warm-up", warmUpSeconds, 0, MAX_SECONDS);
         load.checkRange("--seconds", seconds, 1, MAX_SECONDS);
@@ -250,7 +250,7 @@ public final class BenchCommand implements Callable<Integer> {
         return MemberProcesses.grow(members, workspace, arguments, clients(), environment.library(), certificates);
     }
 
-    /** Each way to the cluster in turn. */
+    /** Returns an operation that uses the handles in round-robin order. */
     private Operation operation(List<ClusterHandle> ways) {
         Payloads payloads = Payloads.random(payload);
         if (operation == What.read) {
@@ -271,7 +271,7 @@ public final class BenchCommand implements Callable<Integer> {
                 : number -> map.getAsync(key(number % keys), reads);
     }
 
-    /** All of the same length, so that keys take as much room each. */
+    /** Returns a fixed-length key, so that all keys have the same size. */
     static String key(long number) {
         return Long.toString(number + (1L << 40), 32);
     }
@@ -325,7 +325,7 @@ public final class BenchCommand implements Callable<Integer> {
         return counts.stream().map(count -> new Pace(count, 0)).toList();
     }
 
-    /** One of both is 0. */
+    /** A load level: a number of operations in flight or a rate. The other value is 0. */
     private record Pace(int inFlight, int rate) {
         LoadGenerator begin(Operation operation, LoadGenerator.Meter meter) throws InterruptedException {
             return rate == 0

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A way to a cluster: a member in this process, or a client.
+ * Sends operations to a cluster, through a member in this process or through a client.
  *
- * @param append to its log
- * @param map of a name
+ * @param append appends to the log
+ * @param map returns the map with a given name
  */
 record ClusterHandle(Function<byte[], CompletableFuture<Appended>> append, Function<String, ReplicatedMap> map) {
 

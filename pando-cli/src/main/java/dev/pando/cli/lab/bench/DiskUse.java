@@ -10,16 +10,16 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.function.LongBinaryOperator;
 
-/** How large files are, in folders in which they come and go meanwhile. */
+/** Measures file sizes in directories whose files may be created and deleted concurrently. */
 final class DiskUse {
     private DiskUse() {}
 
-    /** Bytes of all files below a folder; 0 if there is none. */
+    /** The total size in bytes of all files under a directory; 0 if there are none. */
     static long of(Path folder) {
         return collect(folder, "", Long::sum);
     }
 
-    /** Bytes of the largest file below a folder whose name ends so; 0 if there is none. */
+    /** The size in bytes of the largest file with this suffix under a directory; 0 if there is none. */
     static long ofLargest(Path folder, String ending) {
         return collect(folder, ending, Math::max);
     }
@@ -39,7 +39,7 @@ final class DiskUse {
                 @Override
                 public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
                     if (failure instanceof NoSuchFileException) {
-                        return FileVisitResult.CONTINUE; // gone since the folder was read
+                        return FileVisitResult.CONTINUE; // deleted since the directory was listed
                     }
                     throw failure;
                 }

@@ -7,16 +7,16 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /**
- * What came of the operations that ended within some time.
+ * The results of the operations in one measurement interval.
  *
- * @param seconds that it lasted
- * @param failed operations that ended with an error, whose latency is not counted
- * @param latencyNs of the others
- * @param usage of all processes, meanwhile
+ * @param seconds the length of the interval
+ * @param failed the number of failed operations, whose latency is not recorded
+ * @param latencyNs the latencies of the successful operations
+ * @param usage the resource usage of all processes during the interval
  */
 record Interval(double seconds, long failed, Histogram latencyNs, Usage usage) {
 
-    /** Those that did not fail. */
+    /** The number of successful operations. */
     long operations() {
         return latencyNs.getTotalCount();
     }
@@ -25,12 +25,12 @@ record Interval(double seconds, long failed, Histogram latencyNs, Usage usage) {
         return operations() / seconds;
     }
 
-    /** @param percentile 0 to 100; 0 of none */
+    /** @param percentile 0 to 100; the result is 0 if no operation succeeded */
     double latencyUs(double percentile) {
         return operations() == 0 ? 0 : latencyNs.getValueAtPercentile(percentile) / 1_000.0;
     }
 
-    /** As one, as if nothing had been between them. */
+    /** Merges two intervals as if they were adjacent. */
     Interval and(Interval other) {
         Histogram both = latencyNs.copy();
         both.add(other.latencyNs);
@@ -49,12 +49,12 @@ record Interval(double seconds, long failed, Histogram latencyNs, Usage usage) {
         return perOperation(usage.allocatedBytes());
     }
 
-    /** Of all members' logs. */
+    /** Fsyncs per operation, summed over all members' logs. */
     double syncsPerOperation() {
         return perOperation(usage.syncs());
     }
 
-    /** As people read it, to three digits or so. */
+    /** Formats a value for display, to about three significant digits. */
     static String text(double value) {
         if (Double.isNaN(value)) {
             return "-";

@@ -32,17 +32,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How a new member gets a snapshot that is larger than its heap, and what that costs the others. */
+/**
+ * {@code pando bench join}: measures the transfer of a snapshot larger than the new member's heap, and its effect on
+ * the other members.
+ */
 @Command(
         name = "join",
         description = {
-            "Has a member in a process of its own join a cluster whose log begins with a snapshot; kills it with SIGKILL when half of"
-                    + " that has come; has it join again, and looks whether it goes on where it was. Meanwhile entries"
-                    + " are appended to the cluster, whose members run in this process.",
-            "With --json it is one object: snapshotBytes, heap; receivedAtKill, and leastAfterwards that was seen to be there;"
-                    + " seconds from the second start until it is a voter, megabytesPerSecond while it was transferred,"
-                    + " peakResidentBytes of the new member; appendsPerSecond, before and during (the second start) as of"
-                    + " `pando bench`, p99Ratio."
+            "Measures snapshot transfer to a joining member, and its effect on append latency.",
+            "A new member, in its own process, joins a cluster that runs in this process under append load. It is"
+                    + " killed with SIGKILL halfway through the snapshot and joins again, which shows whether the"
+                    + " transfer resumes.",
+            "With --json, prints one object: snapshotBytes, heap, receivedAtKill, leastAfterwards (smallest partial"
+                    + " snapshot seen after the restart), seconds (from the restart until the member is a voter),"
+                    + " megabytesPerSecond (transfer rate), peakResidentBytes (of the new member),"
+                    + " appendsPerSecond, before and during (the second join; fields as in `pando bench`),"
+                    + " p99Ratio."
         })
 public final class JoinBenchCommand implements Callable<Integer> {
     private static final int ENTRIES = 200_000;
@@ -66,7 +71,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
             names = "--snapshot",
             paramLabel = "MIB",
             defaultValue = "1024",
-            description = "How large the snapshot is, in MiB that can't be compressed. Default: 1024.")
+            description = "Snapshot size in MiB of incompressible data. Default: 1024.")
     private int snapshotMib;
 
     @Option(
@@ -74,28 +79,28 @@ public final class JoinBenchCommand implements Callable<Integer> {
             paramLabel = "SIZE",
             defaultValue = "512MiB",
             converter = SizeConverter.class,
-            description = "Of the new member. Default: 512MiB.")
+            description = "Heap size of the new member. Default: 512MiB.")
     private int heapBytes = 512 << 20;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "How many entries of 256 bytes are appended each second. Default: 1000.")
+            description = "Entries of 256 bytes to append per second. Default: 1000.")
     private int rate;
 
     @Option(
             names = "--members",
             paramLabel = "N",
             defaultValue = "2",
-            description = "That there are already, 1 to 9. Default: 2.")
+            description = "Cluster size before the join, 1 to 9. Default: 2.")
     private int members;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "10",
-            description = "For so long entries are appended before it joins. Default: 10.")
+            description = "Duration of the baseline measurement before the join. Default: 10.")
     private int seconds;
 
     @Option(
@@ -103,7 +108,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
             paramLabel = "SIZE",
             converter = SizeConverter.class,
             description =
-                    "Bytes of a snapshot that a member gives each second, such as 64MiB. Default: as fast as it can.")
+                    "Snapshot bytes that a member serves per second, such as 64MiB. Default: unlimited.")
     private @Nullable Integer snapshotRate;
 
     public JoinBenchCommand(CliContext environment) {
@@ -114,12 +119,12 @@ public final class JoinBenchCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         load.checkMembers(members);
         load.checkRange("--snapshot", snapshotMib, 1, MAX_SNAPSHOT_MIB);
-        load.check(heapBytes >= 32 << 20, "--heap is 32MiB or more, not " + heapBytes);
+        load.check(heapBytes >= 32 << 20, "--heap must be 32MiB or more, not " + heapBytes);
         load.checkRange("--rate", rate, 1, MAX_RATE);
         load.checkRange("--seconds", seconds, 1, MAX_SECONDS);
         load.check(
                 snapshotRate == null || snapshotRate >= 256 << 10,
-                "--snapshot-rate is 256KiB or more, not " + snapshotRate);
+                "--snapshot-rate must be 256KiB or more, not " + snapshotRate);
         try (Workspace workspace = load.workspace();
                 LocalMembers cluster = LocalMembers.grow(members, workspace, number -> options())) {
             MemberPlacement site =
@@ -152,7 +157,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
         return result.path("during").path("failed").asLong() == 0 ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /** One run. */
+    /** One benchmark run. */
     private final class Run {
         private final LocalMembers cluster;
         private final MemberProcess joiner;
@@ -177,19 +182,19 @@ public final class JoinBenchCommand implements Callable<Integer> {
             }
             long snapshotBytes = DiskUse.ofLargest(cluster.dataOf(0), ".snapshot");
             try (LoadGenerator generator = LoadGenerator.perSecond(append, rate, cluster::usage)) {
-                narrator.say("appending %,d entries a second, for %d s", rate, seconds);
+                narrator.say("appending %,d entries per second for %d s", rate, seconds);
                 generator.intervalOf(2);
                 Interval before = generator.intervalOf(seconds);
-                narrator.say("a member with %s of heap joins", (heapBytes >> 20) + " MiB");
+                narrator.say("starting a new member with %s of heap", (heapBytes >> 20) + " MiB");
                 launch();
                 awaitReceived(leader, snapshotBytes / 2);
                 joiner.kill();
                 long atKill = received();
                 if (atKill == 0) {
                     throw new CommandException(
-                            "the snapshot was there before the new member was killed; give a larger --snapshot");
+                            "the transfer finished before the new member was killed; use a larger --snapshot");
                 }
-                narrator.say("killed when it had %,d of %,d bytes", atKill, snapshotBytes);
+                narrator.say("killed the new member after it received %,d of %,d bytes", atKill, snapshotBytes);
                 generator.interval();
                 long startNs = System.nanoTime();
                 launch();
@@ -216,7 +221,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
             }
         }
 
-        /** The same each time that they are asked for; they can't be compressed. */
+        /** Generates the snapshot's incompressible content, which is the same on every call. */
         private Iterator<byte[]> events() {
             Random random = new Random(2);
             return Stream.generate(() -> {
@@ -236,12 +241,12 @@ public final class JoinBenchCommand implements Callable<Integer> {
         }
 
         private void awaitReceived(Member leader, long bytes) throws InterruptedException {
-            Await.until(() -> "half of the snapshot has come", PATIENCE, () -> {
+            Await.until(() -> "half of the snapshot has been received", PATIENCE, () -> {
                 checkRuns();
                 if (hasJoined(leader)) {
                     throw new CommandException(
-                            "the new member is a voter before it was seen to have half of the snapshot;"
-                                    + " give a larger --snapshot");
+                            "the new member became a voter before it could be killed halfway through the transfer;"
+                                    + " use a larger --snapshot");
                 }
                 return received() >= bytes;
             });
@@ -253,16 +258,16 @@ public final class JoinBenchCommand implements Callable<Integer> {
 
         private void checkRuns() {
             if (!joiner.isRunning()) {
-                throw new CommandException("the new member ended: " + joiner.lastWords());
+                throw new CommandException("the new member exited: " + joiner.lastWords());
             }
         }
 
-        /** Of a snapshot that is not all there yet; 0 of none. */
+        /** The size of the partially received snapshot; 0 if there is none. */
         private long received() {
             return DiskUse.ofLargest(joiner.data(), INCOMING);
         }
 
-        /** As the kernel counts it; 0 where it does not. */
+        /** The new member's peak resident set size as reported by the kernel; 0 if unavailable. */
         private long peakResidentBytes() throws IOException {
             Path status = Path.of("/proc", String.valueOf(joiner.pid()), "status");
             if (!Files.exists(status)) {
@@ -275,7 +280,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
                     .orElse(0);
         }
 
-        /** What is seen of the second transfer. */
+        /** Samples the progress of the transfer after the restart. */
         private final class Progress {
             private long least = Long.MAX_VALUE;
             private long firstNs;
@@ -298,7 +303,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
                 lastBytes = now;
             }
 
-            /** From when more came to when the last of it was seen under its first name. */
+            /** The rate from the first observed growth to the last sample before the partial file was renamed. */
             double megabytesPerSecond() {
                 return lastNs == firstNs ? 0 : (lastBytes - firstBytes) / 1e6 / ((lastNs - firstNs) / 1e9);
             }

@@ -16,18 +16,18 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins one operation after the other on a thread of its own, until it is closed. Either so many are under way at a time (a closed
- * loop: a slow cluster is asked less), or so many are begun each second whatever becomes of them (an open loop). There latency is
- * counted from when an operation was due, so that a stall shows in all that were due meanwhile, be they begun or not.
+ * Starts operations on its own thread until closed. A closed loop keeps a fixed number in flight, so a slow cluster
+ * receives fewer requests. An open loop schedules a fixed number per second and measures latency from the scheduled
+ * time, so a stall shows in every operation that was due during it, whether started or not.
  */
 final class LoadGenerator implements AutoCloseable {
-    /** In an open loop no more are under way; further ones are late, which shows in their latency. */
+    /** The in-flight limit of an open loop. Further operations start late, which shows in their latency. */
     private static final int MOST_UNDER_WAY = 1 << 16;
 
     private static final int SIGNIFICANT_DIGITS = 3;
     private static final int PATIENCE_S = 60;
     private static final Duration PATIENCE = Duration.ofSeconds(PATIENCE_S);
-    /** After a failure, lest a cluster that refuses everything is asked a million times a second. */
+    /** Back-off after an immediate failure, to avoid spinning against a cluster that rejects everything. */
     private static final long PAUSE_NS = 100_000;
 
     private final Operation operation;
@@ -35,30 +35,30 @@ final class LoadGenerator implements AutoCloseable {
     private final LongSupplier clockNs;
     private final Semaphore underWay;
     private final int most;
-    /** 0 in a closed loop. */
+    /** The time between scheduled operations; 0 in a closed loop. */
     private final double nsPerOperation;
 
     private final Thread thread;
     private volatile boolean isEnding;
     private volatile @Nullable Throwable lastFailure;
 
-    /** What is due now belongs to it. */
+    /** The epoch to which operations that are due now belong. */
     private volatile Epoch epoch;
 
-    /** What is begun next is due then, and nothing after that was begun. */
+    /** When the next operation is due. No operation due later has been started. */
     private volatile long nextDueNs;
 
     private Usage usageBefore;
 
-    /** Says what was used so far by whatever carries the operations out. */
+    /** Reads the cumulative resource usage of the system under test. */
     interface Meter {
         Usage read() throws InterruptedException;
     }
 
-    /** What was due within some time, whenever it ends. */
+    /** The operations that were due in one interval, regardless of when they complete. */
     private static final class Epoch {
         final long beganNs;
-        /** Null once all of it has ended. */
+        /** The previous epoch; null once all its operations have completed. */
         volatile @Nullable Epoch before;
 
         final AtomicLong underWay = new AtomicLong();
@@ -86,17 +86,17 @@ final class LoadGenerator implements AutoCloseable {
         this.usageBefore = meter.read();
     }
 
-    /** So many are under way at any time. */
+    /** Starts a closed loop with {@code count} operations in flight. */
     static LoadGenerator inFlight(Operation operation, int count, Meter meter) throws InterruptedException {
         return new LoadGenerator(operation, count, 0, meter, System::nanoTime).begun();
     }
 
-    /** So many are due each second. */
+    /** Starts an open loop with {@code rate} operations per second. */
     static LoadGenerator perSecond(Operation operation, double rate, Meter meter) throws InterruptedException {
         return perSecond(operation, rate, meter, System::nanoTime);
     }
 
-    /** @param clockNs as {@link System#nanoTime} */
+    /** @param clockNs a clock like {@link System#nanoTime} */
     static LoadGenerator perSecond(Operation operation, double rate, Meter meter, LongSupplier clockNs)
             throws InterruptedException {
         return new LoadGenerator(operation, MOST_UNDER_WAY, 1e9 / rate, meter, clockNs).begun();
@@ -163,8 +163,8 @@ final class LoadGenerator implements AutoCloseable {
     }
 
     /**
-     * What came of the operations that were due since this was last asked, or since it has begun: those that have not ended are waited
-     * for, while others begin. For one thread.
+     * Returns the results of the operations that were due since the previous call, or since the start. Waits for them
+     * to complete while new ones keep starting. Call from one thread only.
      */
     Interval interval() throws InterruptedException {
         Epoch ended = epoch;
@@ -174,27 +174,27 @@ final class LoadGenerator implements AutoCloseable {
         Usage usage = usageNow.since(usageBefore);
         usageBefore = usageNow;
         Await.until(
-                () -> "operations have ended that were begun",
+                () -> "the operations in flight have completed",
                 PATIENCE,
                 () -> (!isOpenLoop() || nextDueNs >= next.beganNs) && ended.underWay.get() == 0);
         next.before = null;
         return new Interval((next.beganNs - ended.beganNs) / 1e9, ended.failed.sum(), ended.latencyNs.copy(), usage);
     }
 
-    /** Lets it run for a while, and says what came of it. */
+    /** Measures a new interval of the given length. */
     Interval intervalOf(double seconds) throws InterruptedException {
         interval();
         Thread.sleep((long) (seconds * 1_000));
         return interval();
     }
 
-    /** Why the last of those that failed did. */
+    /** The error message of the most recent failure. */
     String lastFailure() {
         Throwable failure = lastFailure;
         return failure == null ? "nothing failed" : ErrorReport.of(failure).message();
     }
 
-    /** Begins nothing more, and waits for what is under way. */
+    /** Stops starting operations and waits for those in flight. */
     @Override
     public void close() {
         isEnding = true;
@@ -203,7 +203,7 @@ final class LoadGenerator implements AutoCloseable {
             thread.join();
             if (!underWay.tryAcquire(most, PATIENCE_S, TimeUnit.SECONDS)) {
                 throw new CommandException(
-                        (most - underWay.availablePermits()) + " operations had not ended after " + PATIENCE_S + " s");
+                        (most - underWay.availablePermits()) + " operations were still in flight after " + PATIENCE_S + " s");
             }
             underWay.release(most);
         } catch (InterruptedException e) {

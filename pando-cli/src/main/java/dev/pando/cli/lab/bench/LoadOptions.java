@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What all benches have. */
+/** Options and argument checks shared by all benchmarks. */
 final class LoadOptions {
     private static final int MAX_MEMBERS = 9;
 
@@ -22,11 +22,11 @@ final class LoadOptions {
             names = "--dir",
             paramLabel = "DIR",
             description =
-                    "Where the members' folders go, which end with the run: on the disk that is to be measured. Default: the"
-                            + " folder for temporary files.")
+                    "Where to create the members' temporary data directories; choose the disk to measure. Default:"
+                            + " the system's temporary directory.")
     private @Nullable Path dir;
 
-    @Option(names = "--json", description = "Print a JSON object for each run, one a line.")
+    @Option(names = "--json", description = "Print one JSON object per run, one per line.")
     private boolean json;
 
     boolean json() {
@@ -37,7 +37,7 @@ final class LoadOptions {
         if (dir == null) {
             return new Workspace("bench");
         }
-        check(Files.isDirectory(dir), "--dir " + dir + " is no folder");
+        check(Files.isDirectory(dir), "--dir " + dir + " is not a directory");
         return new Workspace("bench", dir);
     }
 
@@ -46,7 +46,7 @@ final class LoadOptions {
     }
 
     void checkRange(String option, int value, int least, int most) {
-        check(value >= least && value <= most, option + " is " + least + " to " + most + ", not " + value);
+        check(value >= least && value <= most, option + " must be " + least + " to " + most + ", not " + value);
     }
 
     void check(boolean holds, String otherwise) {

@@ -5,25 +5,25 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A cluster that is loaded. */
+/** The cluster under test in a benchmark. */
 interface LoadedCluster extends AutoCloseable {
 
-    /** Which member is asked. */
+    /** The member that receives the requests. */
     enum Where {
         leader,
         follower
     }
 
-    /** Ways to that member, among which the load is shared. */
+    /** Returns handles to that member, across which the load is spread. */
     List<ClusterHandle> access(Where at) throws InterruptedException;
 
-    /** What was used so far by all processes that have to do with it, this one included. */
+    /** The cumulative resource usage of all processes involved, including this one. */
     Usage usage() throws InterruptedException;
 
-    /** Of each member's data. */
+    /** The members' data directories. */
     Stream<Path> folders();
 
-    /** Bytes of the files of the member that has most. */
+    /** The size in bytes of the largest data directory. */
     default long mostOnDisk() {
         return folders().mapToLong(DiskUse::of).max().orElse(0);
     }

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Members of one cluster in this process, on loopback, each with a folder of its own. Where a signal ends the process they are
- * closed, and the workspace goes. For one thread.
+ * A cluster whose members all run in this process, on loopback, each with its own directory. If a signal ends the
+ * process, the members are closed and the workspace is deleted. Not thread-safe.
  */
 final class LocalMembers implements LoadedCluster {
     private static final String LISTEN = "127.0.0.1:0";
@@ -39,9 +39,9 @@ final class LocalMembers implements LoadedCluster {
     }
 
     /**
-     * Starts one, and has the others join it.
+     * Starts one member and joins the others to it.
      *
-     * @param options of each, by its number from 0, but for its folder
+     * @param options returns the options for a member number, from 0; the data directory is set here
      */
     static LocalMembers grow(int count, Workspace workspace, IntFunction<RaftOptions> options) {
         LocalMembers grown = new LocalMembers(workspace, options);
@@ -74,13 +74,13 @@ final class LocalMembers implements LoadedCluster {
         return members.get(number);
     }
 
-    /** The number of the one that leads, as it knows itself. */
+    /** Waits for a member that considers itself leader, and returns its number. */
     int leader() throws InterruptedException {
-        Await.until(() -> "a member leads", PATIENCE, () -> leaderNow() >= 0);
+        Await.until(() -> "a leader is elected", PATIENCE, () -> leaderNow() >= 0);
         return leaderNow();
     }
 
-    /** The number of one that does not. */
+    /** The number of a follower, or 0 in a one-member cluster. */
     int follower() throws InterruptedException {
         return members.size() == 1 ? 0 : (leader() + 1) % members.size();
     }
@@ -105,10 +105,10 @@ final class LocalMembers implements LoadedCluster {
         return own.now(members);
     }
 
-    /** Waits until all of them have applied what the leader has. */
+    /** Waits until all members have applied what the leader has applied. */
     void settle() throws InterruptedException {
         long index = members.get(leader()).status().appliedIndex();
-        Await.until(() -> "all members have everything", PATIENCE, () -> members.stream()
+        Await.until(() -> "all members have caught up", PATIENCE, () -> members.stream()
                 .allMatch(member -> member.status().appliedIndex() >= index));
     }
 
@@ -117,7 +117,7 @@ final class LocalMembers implements LoadedCluster {
         return IntStream.range(0, members.size()).mapToObj(this::dataOf);
     }
 
-    /** Resumes a member that was closed. */
+    /** Restarts a member that was closed. */
     Member resume(int number) {
         Member resumed = optionsOf(number).resume(members.get(number).self().address());
         members.set(number, resumed);
@@ -130,7 +130,7 @@ final class LocalMembers implements LoadedCluster {
         closeAll();
     }
 
-    /** Also where one of them can't be. */
+    /** Closes all members, even if closing one of them fails. */
     private void closeAll() {
         List<CompletableFuture<Void>> closing = members.stream()
                 .map(member -> CompletableFuture.runAsync(member::close))

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members of one cluster, each in a process of its own, on loopback, and clients in this process. Where a signal ends this one the
- * others are killed, and the workspace goes. For one thread.
+ * A cluster with one process per member, on loopback, and clients in this process. If a signal ends this process, the
+ * members are killed and the workspace is deleted. Not thread-safe.
  */
 final class MemberProcesses implements LoadedCluster {
     private final Cluster cluster;
@@ -38,11 +38,11 @@ final class MemberProcesses implements LoadedCluster {
     }
 
     /**
-     * Starts one, and has the others join it. Their Java has the flags of this one.
+     * Starts one member and joins the others to it. Members run with this JVM's flags.
      *
-     * @param options of all of them
-     * @param clients that share the load
-     * @param tls of the clients; null for connections without
+     * @param options command-line options for all members
+     * @param clients the number of clients that share the load
+     * @param tls the clients' TLS options, or null for plaintext
      */
     static MemberProcesses grow(
             int count,
@@ -61,7 +61,7 @@ final class MemberProcesses implements LoadedCluster {
         } catch (RuntimeException | IOException | InterruptedException e) {
             grown.close();
             if (grown.hook.isRunning()) {
-                throw new CommandException("interrupted: the members were ended");
+                throw new CommandException("interrupted: the members were stopped");
             }
             throw e;
         }

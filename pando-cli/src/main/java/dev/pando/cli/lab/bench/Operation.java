@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What a generator begins, again and again. */
+/** An asynchronous operation that a {@link LoadGenerator} starts repeatedly. */
 interface Operation {
-    /** So many are under way at most, where all are waited for. */
+    /** The maximum number of operations that {@link #all} keeps in flight. */
     int BATCH = 1_024;
 
-    /** @param number from 0, one more each time */
+    /** @param number the operation's sequence number, from 0 */
     CompletableFuture<?> begin(long number);
 
-    /** Does it so often, many at a time, and waits for all. */
+    /** Runs the operation {@code count} times, in concurrent batches, and waits for completion. */
     static void all(Operation operation, int count) {
         List<CompletableFuture<?>> batch = new ArrayList<>();
         for (int number = 0; number < count; number++) {

@@ -23,24 +23,25 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What snapshots cost those who go on meanwhile, and how fast they are written and restored. */
+/** {@code pando bench snapshots}: measures snapshot write and restore speed, and the effect on latency. */
 @Command(
         name = "snapshots",
         description = {
-            "Fills a map, then puts values at half the rate that the cluster bears, in turns without and with snapshots of the"
-                    + " map, which all members take at the same moment. Says how long they take, and by how much latency"
-                    + " rises. In the end a member is closed and resumed, and restores its snapshot.",
-            "With --json it is one object: entries, payload, members, rate; without and during, as of `pando"
-                    + " bench`; p99Ratio; writeSeconds (the slowest), writeMegabytesPerSecond and"
-                    + " restoreMegabytesPerSecond of keys and values, snapshotBytes, restoreSeconds, until the resumed member"
-                    + " answers a read."
+            "Measures how fast snapshots are written and restored, and their effect on latency.",
+            "Fills a map, then puts values at half the maximum throughput, alternating between periods without"
+                    + " snapshots and periods in which all members take one at once. Finally restarts a member,"
+                    + " which restores its snapshot.",
+            "With --json, prints one object: entries, payload, members, rate, without and during (fields as in `pando"
+                    + " bench`), p99Ratio, writeSeconds (slowest snapshot), writeMegabytesPerSecond and"
+                    + " restoreMegabytesPerSecond (of keys and values), snapshotBytes, restoreSeconds (until the"
+                    + " restarted member serves a read)."
         })
 public final class SnapshotBenchCommand implements Callable<Integer> {
     private static final int MAX_ENTRIES = 100_000_000;
     private static final int MAX_ROUNDS = 1_000;
     private static final int IN_FLIGHT = 256;
     private static final int SECONDS = 10;
-    /** A snapshot that takes longer comes no more. */
+    /** The timeout for taking a snapshot. */
     private static final int MOST_SECONDS = 600;
 
     private final CliContext environment;
@@ -55,33 +56,33 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
             names = "--entries",
             paramLabel = "N",
             defaultValue = "1000000",
-            description = "Of the map. Default: 1000000.")
+            description = "Number of map entries. Default: 1000000.")
     private int entries;
 
-    @Option(names = "--payload", paramLabel = "BYTES", defaultValue = "100", description = "Of a value. Default: 100.")
+    @Option(names = "--payload", paramLabel = "BYTES", defaultValue = "100", description = "Size of each value. Default: 100.")
     private int payload;
 
-    @Option(names = "--members", paramLabel = "N", defaultValue = "3", description = "1 to 9. Default: 3.")
+    @Option(names = "--members", paramLabel = "N", defaultValue = "3", description = "Cluster size, 1 to 9. Default: 3.")
     private int members;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "5",
-            description = "So many times without, and with a snapshot. Default: 5.")
+            description = "Number of rounds, each with and without a snapshot. Default: 5.")
     private int rounds;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "How many values are put each second. Default: half of what the cluster bears.")
+            description = "Puts per second. Default: half the measured maximum throughput.")
     private @Nullable Integer rate;
 
     @Option(
             names = "--compressible",
             description =
-                    "Values are hexadecimal digits, which deflate to a little more than half. Default: they can't be"
-                            + " compressed.")
+                    "Use hexadecimal digits as values, which compress to just over half. Default: incompressible"
+                            + " values.")
     private boolean compressible;
 
     public SnapshotBenchCommand(CliContext environment) {
@@ -94,9 +95,9 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
         load.checkRange("--entries", entries, 1, MAX_ENTRIES);
         load.check(
                 payload >= 0 && payload <= tuning.maxEntryBytes() / 2,
-                "--payload is 0 to half of --max-entry, not " + payload);
+                "--payload must be 0 to half of --max-entry, not " + payload);
         load.checkRange("--rounds", rounds, 1, MAX_ROUNDS);
-        load.check(rate == null || rate >= 1, "--rate is 1 or more, not " + rate);
+        load.check(rate == null || rate >= 1, "--rate must be 1 or more, not " + rate);
         List<SnapshotTrigger> triggers = new ArrayList<>();
         for (int i = 0; i < members; i++) {
             triggers.add(new SnapshotTrigger());
@@ -112,7 +113,7 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
         }
     }
 
-    /** One run. */
+    /** One benchmark run. */
     private final class Run {
         private final LocalMembers cluster;
         private final List<SnapshotTrigger> triggers;
@@ -132,13 +133,13 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
             Operation put = number -> map.putAsync(
                     BenchCommand.key(((number * 0x9e37_79b9_7f4a_7c15L) >>> 33) % entries), payloads.of(number));
             double perSecond = rate == null ? mostPerSecond(put) / 2 : rate;
-            narrator.say("%,.0f puts a second, in turns without and with snapshots", perSecond);
+            narrator.say("%,.0f puts per second, alternating with and without snapshots", perSecond);
             Interval without;
             Interval during;
             SnapshotTrigger.Taken slowest;
             try (LoadGenerator generator = LoadGenerator.perSecond(put, perSecond, cluster::usage)) {
                 generator.intervalOf(2);
-                snapshots(); // the first one compiles what writes them
+                snapshots(); // warms up the JIT compiler for the snapshot code
                 generator.intervalOf(2);
                 slowest = snapshots();
                 during = generator.interval();
@@ -157,19 +158,19 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
         }
 
         private double mostPerSecond(Operation put) throws InterruptedException {
-            narrator.say("finding out what the cluster bears, for %d s", SECONDS);
+            narrator.say("measuring maximum throughput for %d s", SECONDS);
             try (LoadGenerator generator = LoadGenerator.inFlight(put, IN_FLIGHT, cluster::usage)) {
                 generator.intervalOf(1);
                 return generator.intervalOf(SECONDS).perSecond();
             }
         }
 
-        /** As long as it took, and a second at least. */
+        /** The snapshot's duration in seconds, but at least 1. */
         private double seconds(SnapshotTrigger.Taken taken) {
             return Math.max(1, taken.time().toMillis() / 1_000.0);
         }
 
-        /** All members take one; the slowest of them. */
+        /** Takes a snapshot on all members and returns the slowest. */
         private SnapshotTrigger.Taken snapshots() {
             List<CompletableFuture<SnapshotTrigger.Taken>> all = triggers.stream()
                     .map(trigger -> trigger.take().orTimeout(MOST_SECONDS, TimeUnit.SECONDS))
@@ -187,20 +188,20 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
 
         private double restore() throws InterruptedException {
             int number = cluster.follower();
-            narrator.say("a member is closed and resumed");
+            narrator.say("restarting a member");
             cluster.member(number).close();
             long startNs = System.nanoTime();
             Member resumed = cluster.resume(number);
             if (ReplicatedMap.of(resumed, BenchCommand.MAP)
                     .get(BenchCommand.key(0), Consistency.LOCAL)
                     .isEmpty()) {
-                throw new CommandException("the resumed member has not restored its map");
+                throw new CommandException("the restarted member did not restore its map");
             }
             return (System.nanoTime() - startNs) / 1e9;
         }
     }
 
-    /** What came of it. */
+    /** The benchmark's results. */
     private final class Report {
         private final double perSecond;
         private final Interval without;
@@ -233,7 +234,7 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
             return slowest.time().toNanos() / 1e9;
         }
 
-        /** Of keys and values. */
+        /** The total size of keys and values. */
         private double megabytes() {
             return (double) entries * (payload + BenchCommand.key(0).length()) / 1e6;
         }
@@ -258,13 +259,13 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
         String text() {
             TextTable table =
                     new TextTable(List.of("", "per second", "p50 us", "p99 us", "p99.9 us", "max us", "failed"));
-            row(table, "without", without);
+            row(table, "without snapshots", without);
             row(table, "during snapshots", during);
             return table
-                    + "%nthe 99th percentile is %.1f times what it is without%n".formatted(p99Ratio())
-                    + "written: %.2f s, %,.0f MB/s of keys and values, while values were put%n"
+                    + "%np99 latency during snapshots is %.1f times the baseline%n".formatted(p99Ratio())
+                    + "written: %.2f s, %,.0f MB/s of keys and values, under put load%n"
                             .formatted(writeSeconds(), megabytes() / writeSeconds())
-                    + "restored: %.2f s from resuming to the first read, %,.0f MB/s%n"
+                    + "restored: %.2f s from restart to the first read, %,.0f MB/s%n"
                             .formatted(restoreSeconds, megabytes() / restoreSeconds);
         }
 

@@ -6,8 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has one member take a snapshot of its machines when it is told to, and says how long that took. While one is taken a policy is not
- * asked; it is asked again as soon as there is something to carry out, so that the time is right where there always is.
+ * A compaction policy that triggers a state machine snapshot on request and times it. A policy is not consulted while a
+ * snapshot is in progress, and is consulted again as soon as there is an entry to apply. The timing is therefore
+ * accurate only under continuous load.
  */
 final class SnapshotTrigger implements CompactionPolicy {
     private @Nullable CompletableFuture<Taken> wanted;
@@ -15,13 +16,13 @@ final class SnapshotTrigger implements CompactionPolicy {
     private long beganNs;
 
     /**
-     * A snapshot that was taken.
+     * A completed snapshot.
      *
-     * @param bytes of its file
+     * @param bytes the size of its file
      */
     record Taken(Duration time, long bytes) {}
 
-    /** Completes when it is there; one at a time. */
+    /** Requests a snapshot; the future completes when it is written. Only one request may be pending. */
     synchronized CompletableFuture<Taken> take() {
         CompletableFuture<Taken> future = new CompletableFuture<>();
         wanted = future;

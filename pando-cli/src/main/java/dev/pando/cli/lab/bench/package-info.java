@@ -1,9 +1,10 @@
 /**
- * {@code pando bench}: loads a cluster, and says how it bears that.
+ * {@code pando bench}: throughput and latency benchmarks.
  *
- * <p>{@link dev.pando.cli.bench.Generator} begins operations, so many at a time or so many a second, and is asked for what came of
- * them since it was last asked ({@link dev.pando.cli.bench.Interval}). What is loaded is a {@link dev.pando.cli.bench.LoadedCluster}: members in
- * this process, or each in one of its own. Commands put the two together.
+ * <p>A {@link dev.pando.cli.lab.bench.LoadGenerator} starts operations at a fixed concurrency or rate and reports the
+ * results of each {@link dev.pando.cli.lab.bench.Interval}. Its target is a
+ * {@link dev.pando.cli.lab.bench.LoadedCluster}, whose members run in this process or in one process each. The commands
+ * connect the two.
  */
 @NullMarked
 package dev.pando.cli.lab.bench;

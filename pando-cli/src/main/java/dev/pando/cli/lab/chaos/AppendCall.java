@@ -6,10 +6,10 @@ import dev.pando.cli.output.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One append of one client to the log.
+ * One client's append to the log.
  *
- * @param value its payload, from 1. No two appends of a run have the same
- * @param where it stands, as the answer says; null unless it was acknowledged
+ * @param value the payload, from 1; unique within a run
+ * @param where the position returned by the cluster; null unless the append was acknowledged
  */
 record AppendCall(int client, long value, @Nullable Appended where, long startNs, long endNs, Outcome outcome)
         implements Call {

@@ -6,37 +6,37 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The share of the seconds in which a write was acknowledged, of those throughout which a majority was healthy: its members
- * ran, and heard each other. For one thread.
+ * Computes availability: of the seconds with a healthy majority throughout, the fraction in which a write was
+ * acknowledged. A majority is healthy if its members are running and can reach each other. Not thread-safe.
  */
 final class Availability {
     private static final long SECOND_NS = 1_000_000_000;
 
-    /** Whether a majority is healthy, from a moment on. */
+    /** Whether a majority is healthy from a given time on. */
     private record Change(long atNs, boolean healthy) {}
 
     private final List<Change> changes = new ArrayList<>();
 
-    /** A majority is healthy from now on, or is not. Time never goes backwards. */
+    /** Records whether a majority is healthy from this time on. Times must not decrease. */
     void majorityIs(boolean healthy, long atNs) {
         changes.add(new Change(atNs, healthy));
     }
 
     /**
-     * What came of it.
+     * The measured availability.
      *
-     * @param seconds throughout which a majority was healthy
-     * @param served those of them in which a write was acknowledged
+     * @param seconds the number of seconds with a healthy majority throughout
+     * @param served the number of those seconds in which a write was acknowledged
      */
     record Share(int seconds, int served) {
 
-        /** From 0 to 1; 1 where there was nothing to serve. */
+        /** The fraction, from 0 to 1; 1 if there were no healthy seconds. */
         double value() {
             return seconds == 0 ? 1 : served / (double) seconds;
         }
     }
 
-    /** Up to a moment; whole seconds count. */
+    /** Computes availability up to the given time, counting whole seconds only. */
     Share until(long endNs, Collection<? extends Call> calls) {
         BitSet served = new BitSet();
         for (Call call : calls) {

@@ -4,7 +4,7 @@ import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
 
-/** The authority that has signed all certificates is replaced while everybody goes on. */
+/** Fault: rotates the certificate authority and all certificates while the cluster keeps running. */
 final class CaRotation implements Fault {
     private final Cluster cluster;
     private final Certificates certificates;
@@ -22,10 +22,10 @@ final class CaRotation implements Fault {
     @Override
     public Harm inflict() throws IOException, InterruptedException {
         certificates.replaceAuthority(this::knock);
-        return Harm.past("replaced the authority of all certificates");
+        return Harm.past("rotated the certificate authority");
     }
 
-    /** Who is connected to looks at its files. */
+    /** Connects to each member, because a new connection makes it check its certificate files for changes. */
     private void knock() {
         for (MemberProcess member : cluster.members()) {
             cluster.connectTo(member).close();

@@ -4,18 +4,18 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.RaftException;
 import java.util.Locale;
 
-/** One call of one client, and what it was answered. */
+/** One client call and its outcome. */
 sealed interface Call permits MapCall, AppendCall {
-    /** What the client knows. */
+    /** The outcome as the client sees it. */
     enum Outcome {
-        /** It was done. */
+        /** The call took effect. */
         OK,
-        /** It was not done, and will not be. */
+        /** The call did not take effect and never will. */
         FAIL,
-        /** It may have been done, or may be yet. */
+        /** The call may have taken effect, or may still do so. */
         UNKNOWN;
 
-        /** Of a write that has ended so. */
+        /** The outcome of a write that failed with this exception. */
         static Outcome after(RaftException failure) {
             return failure.mayHaveTakenEffect() ? UNKNOWN : FAIL;
         }
@@ -25,19 +25,19 @@ sealed interface Call permits MapCall, AppendCall {
         }
     }
 
-    /** Who asked, from 0. */
+    /** The calling client's number, from 0. */
     int client();
 
-    /** When it was asked, since the run began. */
+    /** When the call started, relative to the start of the run. */
     long startNs();
 
-    /** When it was answered, or given up. */
+    /** When the call returned or was abandoned. */
     long endNs();
 
     Outcome outcome();
 
     boolean isAcknowledgedWrite();
 
-    /** A line of {@code --history}. */
+    /** The call as a line of {@code --history}. */
     ObjectNode json();
 }

@@ -8,20 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** All calls of a run, as they end, also written down line by line. For any threads. */
+/** Collects all calls of a run as they complete, and writes each to the history file. Thread-safe. */
 final class Calls {
     private final List<Call> calls = new ArrayList<>();
     private final LongSupplier clockNs;
     private final Writer lines;
     private final long startNs;
-    /** When the last write was. */
+    /** When the latest write was acknowledged. */
     private long acknowledgedNs;
 
     /**
-     * The run begins now.
+     * Starts the run's clock.
      *
-     * @param lines gets a line for each call
-     * @param clockNs as {@link System#nanoTime}
+     * @param lines receives one line per call
+     * @param clockNs a clock like {@link System#nanoTime}
      */
     Calls(Writer lines, LongSupplier clockNs) {
         this.lines = lines;
@@ -29,12 +29,12 @@ final class Calls {
         this.startNs = clockNs.getAsLong();
     }
 
-    /** Since the run began. */
+    /** Time since the start of the run. */
     long nowNs() {
         return clockNs.getAsLong() - startNs;
     }
 
-    /** @throws UncheckedIOException if its line can't be written */
+    /** @throws UncheckedIOException if the history line cannot be written */
     synchronized void add(Call call) {
         calls.add(call);
         if (call.isAcknowledgedWrite()) {
@@ -47,12 +47,12 @@ final class Calls {
         }
     }
 
-    /** Those that have ended, in the order in which they did. */
+    /** The completed calls, in completion order. */
     synchronized <C extends Call> List<C> ended(Class<C> kind) {
         return calls.stream().map(kind::cast).toList();
     }
 
-    /** Whether a write was acknowledged after a moment. */
+    /** Whether a write was acknowledged after the given time. */
     synchronized boolean hasAcknowledgedSince(long ns) {
         return acknowledgedNs > ns;
     }

@@ -10,26 +10,27 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The certificates of a run: everybody has files of its own, and the authority that has signed them can be replaced under way. For
- * one thread.
+ * Manages the TLS files of a run. Each member, the read replica and the clients have separate files, and the
+ * certificate authority (CA) can be rotated during the run. Not thread-safe.
  */
 final class Certificates {
     private static final String CLIENTS = "clients";
 
-    /** The run's own member, a read replica. */
+    /** The read replica that runs in this process. */
     private static final String REPLICA = "replica";
 
     private final Path folder;
     private final Authorities authorities;
     private Generation current;
 
-    /** By whose they are. */
+    /** The TLS files, by owner. */
     private final Map<String, TlsOptions> files = new LinkedHashMap<>();
 
     /**
-     * An authority, and what it has signed, as PEM. All members have the same: which of them they are, the ids say that they send.
+     * A CA and the certificates it signed, in PEM format. All members share one certificate and are told apart by the
+     * ids they send.
      *
-     * @param authority its own certificate
+     * @param authority the CA certificate
      */
     record Generation(String authority, KeytoolAuthority.Issued member, KeytoolAuthority.Issued client) {
         private KeytoolAuthority.Issued of(String user) {
@@ -37,26 +38,26 @@ final class Certificates {
         }
     }
 
-    /** Makes authorities. */
+    /** Creates CAs. */
     interface Authorities {
-        /** @param folder of its own, which is there */
+        /** @param folder an existing directory used only by the new CA */
         Generation next(Path folder) throws IOException, InterruptedException;
     }
 
-    /** Somebody's files are others now. */
+    /** Called after one owner's files have changed. */
     interface Change {
-        /** Returns when they are used. */
+        /** Returns once the new files are in use. */
         void made() throws IOException, InterruptedException;
     }
 
-    /** @param folder for all files; is made */
+    /** @param folder the directory for all files; created if missing */
     Certificates(Path folder, Authorities authorities) throws IOException, InterruptedException {
         this.folder = folder;
         this.authorities = authorities;
         this.current = nextGeneration();
     }
 
-    /** Real ones. */
+    /** Creates real certificates with {@code keytool}. */
     static Certificates in(Path folder) throws IOException, InterruptedException {
         return new Certificates(folder, own -> {
             KeytoolAuthority authority = new KeytoolAuthority(own);
@@ -77,7 +78,7 @@ final class Certificates {
         return of(REPLICA);
     }
 
-    /** @param number of a member */
+    /** @param number the member's number */
     TlsOptions ofMember(int number) throws IOException {
         return of("member-" + number);
     }
@@ -101,7 +102,10 @@ final class Certificates {
         return made;
     }
 
-    /** Each step for everybody, one after the other, before the next: trust both, show what the next has signed, trust that alone. */
+    /**
+     * Rotates the CA in three steps: trust both CAs, switch to certificates from the new CA, then trust only the new
+     * CA. Each step is applied to all owners, one at a time, before the next begins.
+     */
     void replaceAuthority(Change change) throws IOException, InterruptedException {
         Generation next = nextGeneration();
         trust(current.authority() + next.authority(), change);
@@ -121,7 +125,7 @@ final class Certificates {
         }
     }
 
-    /** At once: nobody reads half of it. */
+    /** Replaces a file atomically, so that no reader sees partial content. */
     private static void replace(Path file, String content) throws IOException {
         Path next = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), content);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

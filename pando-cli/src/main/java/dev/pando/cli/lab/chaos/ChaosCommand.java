@@ -41,27 +41,27 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "chaos",
         description = {
-            "Runs a cluster whose members are processes, and does it harm: kills members with SIGKILL, stops them with SIGSTOP,"
-                    + " restarts them in turn, has members join, leave and be replaced, cuts them off from each other, fills their"
-                    + " disks, has their clocks jump, and replaces the authority of their certificates."
-                    + " Meanwhile clients read, put, and compare and set keys of a map, through members and as programs that"
-                    + " are none; in the end it is checked that all that they were answered is linearizable. With --workload log they"
-                    + " append to the log instead, and listen to it: all have to read the same, each acknowledged append once and in its place.",
-            "It ends with 0 only if nothing was found.",
-            "With --json the last line of standard output is one object: violations, operations, and of them"
-                    + " ok, failed and unknown; faults by kind; availability (share of"
-                    + " the seconds in which a write was acknowledged, of the healthySeconds throughout which a majority was"
-                    + " healthy), longestGapMs between two acknowledged writes, seconds, seed, members, network.",
-            "As root it gives each member a network namespace and a disk of its own, all of them within one that ends with the"
-                    + " run; elsewhere a relay stands before each member, which holds back and delays what goes through it. What can't be"
-                    + " done on this machine is left out, and named at the beginning."
+            "Injects faults into a cluster of real processes and checks that clients see correct results.",
+            "Faults include SIGKILL, SIGSTOP, rolling restarts, membership changes, partitions, slow networks, full"
+                    + " disks, clock jumps and certificate authority rotation. Clients read, put and"
+                    + " compare-and-set map keys, and their history is checked for linearizability. With --workload"
+                    + " log they append to the log and listen to it instead: all readers must see the same log,"
+                    + " with each acknowledged append exactly once at its index.",
+            "As root, each member gets its own network namespace and disk, which disappear after the run. Otherwise a"
+                    + " proxy (relay) in front of each member blocks and delays its traffic. Faults that this host"
+                    + " does not support are skipped and listed at startup.",
+            "Exits with 0 only if no violation was found.",
+            "With --json, the last line of standard output is an object with: violations, operations (split into ok,"
+                    + " failed and unknown), faults (by kind), healthySeconds (seconds with a healthy majority),"
+                    + " availability (fraction of those with an acknowledged write), longestGapMs (between"
+                    + " acknowledged writes), seconds, seed, members, network."
         })
 public final class ChaosCommand implements Callable<Integer> {
     private static final int MIN_MEMBERS = 3;
     private static final int MAX_MEMBERS = 5;
     private static final int MAX_CLIENTS = 100;
     private static final int MAX_KEYS = 10_000;
-    /** Fewer would leave seconds without a write. */
+    /** A lower rate would leave some seconds without a write and distort availability. */
     private static final int MIN_OPERATIONS_PER_SECOND = 20;
 
     private static final int MAX_OPERATIONS_PER_SECOND = 10_000;
@@ -69,7 +69,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private static final BigDecimal MAX_MINUTES = new BigDecimal("1440");
     private static final String ENCLOSED = "--enclosed";
 
-    /** Small, so that a full disk is noticed within a second. */
+    /** Small segments, so that members notice a full disk within a second. */
     private static final List<String> SEGMENTS = List.of("--segment", "16KiB");
 
     private final CliContext environment;
@@ -83,7 +83,7 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "M",
             defaultValue = "1",
             converter = DecimalConverter.class,
-            description = "How long harm is done, such as 10 or 0.5. Default: 1.")
+            description = "Minutes of fault injection, such as 10 or 0.5. Default: 1.")
     private BigDecimal minutes = BigDecimal.ONE;
 
     @Option(
@@ -91,36 +91,36 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "1",
             description =
-                    "Of what is done when, and of what clients ask. Default: 1. Processes make of it what they do: the same"
-                            + " seed is not the same run.")
+                    "Random seed for faults and client operations. Process timing varies, so a seed does not"
+                            + " reproduce a run exactly. Default: 1.")
     private long seed;
 
     @Option(
             names = "--members",
             paramLabel = "N",
             defaultValue = "3",
-            description = "How many members there are at once, 3 to 5. Default: 3.")
+            description = "Cluster size, 3 to 5. Default: 3.")
     private int members;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
             defaultValue = "5",
-            description = "Clients that are no members; one more has a read replica of its own. Default: 5.")
+            description = "Number of remote clients. One additional client uses its own read replica. Default: 5.")
     private int clients;
 
     @Option(
             names = "--workload",
             paramLabel = "WHAT",
             defaultValue = "map",
-            description = "What clients use: map, or log, which nobody compacts then. Default: map.")
+            description = "Client workload: map, or log (which is never compacted). Default: map.")
     private String workloadKind = "map";
 
     @Option(
             names = "--keys",
             paramLabel = "N",
             defaultValue = "10",
-            description = "Keys of the map that all use. Default: 10.")
+            description = "Number of map keys, shared by all clients. Default: 10.")
     private int keys;
 
     @Option(
@@ -128,8 +128,8 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "300",
             description =
-                    "Of all clients together, 20 or more, when nothing holds them up; a compare-and-set counts with the"
-                            + " read before it. Default: 300.")
+                    "Target rate of all clients together, 20 or more. A compare-and-set and its preceding read count"
+                            + " as one operation. Default: 300.")
     private int operationsPerSecond;
 
     @Option(
@@ -138,8 +138,9 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "KIND",
             converter = FaultKindConverter.class,
             description =
-                    "What to do: kill, pause, restart, membership (one joins, one leaves), replace, partition, slow,"
-                            + " full-disk, clock-jump (where there is a C compiler), authority (with --tls). Default: all that can be done.")
+                    "Faults to inject: kill, pause, restart, membership (one member joins, one leaves), replace,"
+                            + " partition, slow, full-disk, clock-jump (needs a C compiler), authority (needs"
+                            + " --tls). Default: all supported faults.")
     private @Nullable List<FaultKind> faults;
 
     @Option(
@@ -147,40 +148,41 @@ public final class ChaosCommand implements Callable<Integer> {
             paramLabel = "HOW",
             defaultValue = "linearizable",
             converter = ConsistencyConverter.class,
-            description = "linearizable, lease or local. Local reads are stale now and then, which is found. Default:"
-                    + " linearizable.")
+            description = "Read consistency: linearizable, lease or local. Local reads can be stale, which is"
+                    + " reported as a violation. Default: linearizable.")
     private Consistency reads = Consistency.LINEARIZABLE;
 
     @Option(
             names = "--network",
             paramLabel = "HOW",
             defaultValue = "auto",
-            description = "namespaces, relay, or auto: namespaces where that is possible, a relay elsewhere."
-                    + " Default: auto.")
+            description = "How to inject network faults: namespaces, relay (a proxy), or auto (namespaces if"
+                    + " available, otherwise relay). Default: auto.")
     private String networkKind = "auto";
 
-    @Option(names = "--tls", description = "Have members and clients speak TLS, with certificates made for this run.")
+    @Option(names = "--tls", description = "Use TLS, with certificates generated for this run.")
     private boolean tls;
 
     @Option(
             names = "--history",
             paramLabel = "FILE",
             description =
-                    "Write all calls there, a JSON object a line, in the order in which they ended: client, op (put, read or"
-                            + " cas), key, value (of a read what it saw, null for nothing), expected (of cas), version (as answered), start and end in"
-                            + " nanoseconds, result (ok, fail or unknown). With --workload log op is append, with value, index and term.")
+                    "Write every call to this file as JSON lines, in completion order: client, op (put, read or cas),"
+                            + " key, value (for a read, the value seen or null), expected (for cas), version (as"
+                            + " returned), start and end (nanoseconds), result (ok, fail or unknown). With"
+                            + " --workload log, op is append, with value, index and term.")
     private @Nullable Path history;
 
-    @Option(names = "--json", description = "Print the result as a JSON object, as the last line.")
+    @Option(names = "--json", description = "Print the result as a JSON object on the last line.")
     private boolean json;
 
-    @Option(names = "--keep", description = "Keep the members' folders, and say where they are.")
+    @Option(names = "--keep", description = "Keep the members' directories and print their location.")
     private boolean keep;
 
     @Mixin
     private ClusterOptions tuning = new ClusterOptions();
 
-    @Option(names = ENCLOSED, hidden = true, description = "It runs in namespaces of its own already.")
+    @Option(names = ENCLOSED, hidden = true, description = "Internal: already running in the namespace sandbox.")
     private boolean isEnclosed;
 
     public ChaosCommand(CliContext environment) {
@@ -200,7 +202,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 Writer lines = historyWriter()) {
             if (keep) {
                 workspace.keep();
-                environment.err().println("the members' folders are in " + workspace.folder());
+                environment.err().println("the members' directories are in " + workspace.folder());
             }
             return run(settings, workspace, lines).code();
         }
@@ -213,11 +215,11 @@ public final class ChaosCommand implements Callable<Integer> {
             case "namespaces" -> {
                 if (!NamespaceSandbox.isPossible()) {
                     throw new CommandException(
-                            "network namespaces need root, and the programs unshare and ip; use --network relay");
+                            "network namespaces require root and the unshare and ip commands; use --network relay");
                 }
                 yield true;
             }
-            default -> throw misused("--network is namespaces, relay or auto, not '" + networkKind + "'");
+            default -> throw misused("--network must be namespaces, relay or auto, not '" + networkKind + "'");
         };
     }
 
@@ -233,31 +235,31 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         if (isEnclosed && NamespaceSandbox.hides(history)) {
             throw new CommandException(
-                    "--history " + history + " would be gone with the run's namespaces; give another folder");
+                    "--history " + history + " would be deleted with the run's namespaces; choose another directory");
         }
         try {
             return Files.newBufferedWriter(history, StandardCharsets.UTF_8);
         } catch (NoSuchFileException e) {
-            throw new CommandException(ExitCode.FAILED, "--history " + history + ": there is no such folder", e);
+            throw new CommandException(ExitCode.FAILED, "--history " + history + ": the directory does not exist", e);
         }
     }
 
     private ChaosRun.Settings settings() {
         check(
                 minutes.compareTo(MIN_MINUTES) >= 0 && minutes.compareTo(MAX_MINUTES) <= 0,
-                "--minutes is " + MIN_MINUTES + " to " + MAX_MINUTES + ", not " + minutes);
-        check(members >= MIN_MEMBERS && members <= MAX_MEMBERS, "--members is 3 to 5, not " + members);
-        check(clients >= 1 && clients <= MAX_CLIENTS, "--clients is 1 to " + MAX_CLIENTS + ", not " + clients);
-        check(keys >= 1 && keys <= MAX_KEYS, "--keys is 1 to " + MAX_KEYS + ", not " + keys);
+                "--minutes must be " + MIN_MINUTES + " to " + MAX_MINUTES + ", not " + minutes);
+        check(members >= MIN_MEMBERS && members <= MAX_MEMBERS, "--members must be 3 to 5, not " + members);
+        check(clients >= 1 && clients <= MAX_CLIENTS, "--clients must be 1 to " + MAX_CLIENTS + ", not " + clients);
+        check(keys >= 1 && keys <= MAX_KEYS, "--keys must be 1 to " + MAX_KEYS + ", not " + keys);
         check(
                 operationsPerSecond >= MIN_OPERATIONS_PER_SECOND && operationsPerSecond <= MAX_OPERATIONS_PER_SECOND,
-                "--operations-per-second is " + MIN_OPERATIONS_PER_SECOND + " to " + MAX_OPERATIONS_PER_SECOND
+                "--operations-per-second must be " + MIN_OPERATIONS_PER_SECOND + " to " + MAX_OPERATIONS_PER_SECOND
                         + ", not " + operationsPerSecond);
         for (String ofMap : List.of("--keys", "--reads")) {
             check(
                     workload() == Workload.Kind.MAP
                             || !spec.commandLine().getParseResult().hasMatchedOption(ofMap),
-                    ofMap + " is for --workload map: leave it out");
+                    ofMap + " applies only to --workload map; remove it");
         }
         Set<FaultKind> kinds = faults == null ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults);
         Duration time = Duration.ofMillis(
@@ -266,8 +268,8 @@ public final class ChaosCommand implements Callable<Integer> {
                 seed, time, members, clients, workload(), keys, operationsPerSecond, kinds, reads, tuning.options());
         check(
                 settings.keptEntries() <= LogWorkload.MAX_APPENDS,
-                "--workload log keeps all appends, " + LogWorkload.MAX_APPENDS + " at most, not "
-                        + settings.keptEntries() + ": give fewer --minutes or --operations-per-second");
+                "--workload log supports at most " + LogWorkload.MAX_APPENDS + " appends, not "
+                        + settings.keptEntries() + ": reduce --minutes or --operations-per-second");
         return settings;
     }
 
@@ -275,7 +277,7 @@ public final class ChaosCommand implements Callable<Integer> {
         return switch (workloadKind) {
             case "map" -> Workload.Kind.MAP;
             case "log" -> Workload.Kind.LOG;
-            default -> throw misused("--workload is map or log, not '" + workloadKind + "'");
+            default -> throw misused("--workload must be map or log, not '" + workloadKind + "'");
         };
     }
 
@@ -305,12 +307,12 @@ public final class ChaosCommand implements Callable<Integer> {
         }
     }
 
-    /** Why the run has failed is more than that its data can't be copied. */
+    /** Copies the members' data. An error is only printed, so that it does not hide why the run failed. */
     private void keepData(FaultEnvironment surroundings, Cluster cluster) throws InterruptedException {
         try {
             surroundings.keepData(cluster.members());
         } catch (IOException | CommandException e) {
-            environment.err().println("pando chaos: not all of the members' data could be kept: " + e.getMessage());
+            environment.err().println("pando chaos: could not keep all of the members' data: " + e.getMessage());
         }
     }
 
@@ -333,7 +335,7 @@ public final class ChaosCommand implements Callable<Integer> {
         try {
             lines.flush();
         } catch (IOException e) {
-            // The process ends; what was written before is there.
+            // The process is exiting. Lines that were already flushed remain in the file.
         }
     }
 
@@ -341,7 +343,7 @@ public final class ChaosCommand implements Callable<Integer> {
         report.violations().forEach(violation -> environment.err().println("pando chaos: " + violation));
         if (!report.ok()) {
             workspace.keep();
-            environment.err().println("the members' folders are kept in " + workspace.folder());
+            environment.err().println("the members' directories are kept in " + workspace.folder());
         }
         environment.out().print(json ? Json.line(report.json()) + System.lineSeparator() : report.text());
         environment.out().flush();
@@ -367,7 +369,7 @@ public final class ChaosCommand implements Callable<Integer> {
         return new CommandLine.ParameterException(spec.commandLine(), message);
     }
 
-    /** Reads a kind of fault. */
+    /** Parses a value of {@code --faults}. */
     static final class FaultKindConverter implements ITypeConverter<FaultKind> {
         @Override
         public FaultKind convert(String text) {
@@ -375,7 +377,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 return FaultKind.of(text);
             } catch (IllegalArgumentException e) {
                 String all = Stream.of(FaultKind.values()).map(FaultKind::label).collect(Collectors.joining(", "));
-                throw new TypeConversionException(e.getMessage() + "; there are " + all);
+                throw new TypeConversionException(e.getMessage() + "; expected one of: " + all);
             }
         }
     }

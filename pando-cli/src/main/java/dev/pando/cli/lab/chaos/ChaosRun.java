@@ -21,8 +21,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * One run: the cluster is grown, clients begin, the nemesis goes through its time; then everything is read once more through
- * each member, and what everybody was answered is judged. For one thread.
+ * One chaos run: starts the cluster and the clients, lets the {@link Nemesis} inject faults, reads everything back
+ * through each member and checks the recorded history. Not thread-safe.
  */
 final class ChaosRun {
     private final Settings settings;
@@ -35,18 +35,18 @@ final class ChaosRun {
     private final List<PandoClient> connections = new ArrayList<>();
 
     /**
-     * How it goes.
+     * Settings of a chaos run.
      *
-     * @param seed of whatever is random here; what the processes make of it is their own
+     * @param seed the random seed for faults and clients; it does not control process timing
      * @param time how long faults are injected
-     * @param members that there are at once
-     * @param clients programs that are no members; one more has a read replica of its own
-     * @param workload what they do
-     * @param keys of the map that they all use
-     * @param operationsPerSecond of all of them together, when nothing holds them up
-     * @param faults to choose from; those that the network can't do are left out
-     * @param reads how clients read
-     * @param raft what all members have
+     * @param members the cluster size
+     * @param clients the number of remote clients; one additional client uses its own read replica
+     * @param workload what the clients do
+     * @param keys the number of map keys, shared by all clients
+     * @param operationsPerSecond the target rate of all clients together
+     * @param faults the faults to choose from; unsupported ones are skipped
+     * @param reads the read consistency
+     * @param raft the options of all members
      */
     record Settings(
             long seed,
@@ -63,7 +63,7 @@ final class ChaosRun {
             faults = Set.copyOf(faults);
         }
 
-        /** How many entries of clients each member has to keep to the end, at most. */
+        /** The maximum number of client entries that each member must retain until the end of the run. */
         long keptEntries() {
             return workload == Workload.Kind.LOG ? time.toSeconds() * operationsPerSecond : 0;
         }
@@ -73,7 +73,7 @@ final class ChaosRun {
         }
     }
 
-    /** @param history gets a line for each call */
+    /** @param history receives one line per call */
     ChaosRun(
             Settings settings, Cluster cluster, FaultEnvironment surroundings, CliContext environment, Writer history) {
         this.settings = settings;
@@ -89,9 +89,9 @@ final class ChaosRun {
     }
 
     /**
-     * Whatever the cluster does not come through is among the violations.
+     * Runs the test. Any fault that the cluster does not survive is reported as a violation.
      *
-     * @throws CommandException if it does not even come about
+     * @throws CommandException if the cluster cannot be started
      */
     Report run() throws IOException, InterruptedException {
         Availability availability = new Availability();
@@ -105,7 +105,7 @@ final class ChaosRun {
                 readThroughAll(violations);
             }
             List<Call> all = calls.ended(Call.class);
-            narrator.say("judging %,d calls", all.size());
+            narrator.say("checking %,d calls", all.size());
             violations.addAll(workload.violations());
             return new Report(
                     settings.seed(),
@@ -122,7 +122,7 @@ final class ChaosRun {
         }
     }
 
-    /** Gives the moment of the run at which the nemesis was done, or gave up. */
+    /** Runs the clients and the nemesis. Returns the time at which the nemesis finished or gave up. */
     private long useAndTorment(List<Runnable> clients, Nemesis nemesis, List<String> violations)
             throws IOException, InterruptedException {
         try (Clients atWork = new Clients(clients, everyNs(clients.size()))) {
@@ -133,7 +133,7 @@ final class ChaosRun {
             atWork.end();
             Throwable failure = atWork.failure();
             if (failure != null) {
-                violations.add("a client has failed: " + failure);
+                violations.add("a client failed: " + failure);
             }
             return endNs;
         }
@@ -152,7 +152,7 @@ final class ChaosRun {
         return 1_000_000_000L * clients / settings.operationsPerSecond();
     }
 
-    /** A member of a program that is a client itself. */
+    /** Starts the read replica that the in-process client uses. */
     private Member replica() throws IOException {
         Certificates certificates = surroundings.certificates();
         RaftOptions options = settings.raft().ephemeral().readReplica();
@@ -192,15 +192,15 @@ final class ChaosRun {
                 new SupportedFaults(settings.faults(), cluster, surroundings, random, settings.electionTimeout());
         if (repertoire.faults().isEmpty()) {
             throw new CommandException(
-                    "none of these faults can be done here: " + String.join(", ", repertoire.leftOut()));
+                    "none of the requested faults is supported here: " + String.join(", ", repertoire.leftOut()));
         }
         if (!repertoire.leftOut().isEmpty()) {
-            narrator.say("left out: %s", String.join(", ", repertoire.leftOut()));
+            narrator.say("skipping unsupported faults: %s", String.join(", ", repertoire.leftOut()));
         }
         return repertoire.faults();
     }
 
-    /** Every member answers for itself: what it has is judged with the rest. */
+    /** Reads the final state through each member, and adds those reads to what is checked. */
     private void readThroughAll(List<String> violations) throws InterruptedException {
         narrator.say("reading everything through each member");
         int number = settings.clients() + 1;
@@ -208,7 +208,7 @@ final class ChaosRun {
             try (PandoClient connection = cluster.connectTo(member)) {
                 workload.readThrough(member.toString(), number++, connection);
             } catch (RaftException e) {
-                violations.add("%s lets no client in although nothing is in its way any more: %s"
+                violations.add("cannot connect to %s although all faults are healed: %s"
                         .formatted(member, e.getMessage()));
             }
         }

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Clients at work, each on a thread of its own and at a steady rate, not all at once. What one can't do in time it leaves out. */
+/**
+ * Runs each client on its own thread at a steady rate, with staggered starts. A client that falls behind skips the
+ * missed steps.
+ */
 final class Clients implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final long everyNs;
@@ -13,8 +16,8 @@ final class Clients implements AutoCloseable {
     private volatile @Nullable Throwable failure;
 
     /**
-     * @param clients each makes one step when it is run
-     * @param everyNs how long after the beginning of a step each begins the next, at the least
+     * @param clients each performs one step per call
+     * @param everyNs the minimum time between the starts of a client's consecutive steps
      */
     Clients(List<Runnable> clients, long everyNs) {
 
@@ -46,19 +49,19 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    /** What ended one of them that should not have; null if nothing did. */
+    /** The unexpected exception that terminated a client, or null. */
     @Nullable Throwable failure() {
         return failure;
     }
 
-    /** Ends them as they are. */
+    /** Interrupts the clients without waiting. */
     @Override
     public void close() {
         ended = true;
         threads.forEach(Thread::interrupt);
     }
 
-    /** Lets them end what they have begun, and waits for that. */
+    /** Lets the clients finish their current step and waits for them. */
     void end() throws InterruptedException {
         ended = true;
         for (Thread thread : threads) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** The wall clocks of some members jump by hours or days, and back again later. Nothing may come of it. */
+/** Fault: shifts some members' wall clocks by hours or days, and later back. This must have no effect. */
 final class ClockJump implements Fault {
     private static final int MAX_HOURS = 20 * 24;
 
@@ -32,7 +32,7 @@ final class ClockJump implements Fault {
         int hours = 1 + random.nextInt(random.nextBoolean() ? 24 : MAX_HOURS);
         int difference = random.nextBoolean() ? hours : -hours;
         set(wrong, Duration.ofHours(difference));
-        String what = "had the clocks of %s jump by %+,d h".formatted(Names.of(wrong), difference);
+        String what = "shifted the clocks of %s by %+,d h".formatted(Names.of(wrong), difference);
         return new Harm(what, Set.of(), () -> set(wrong, Duration.ZERO));
     }
 

@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A wall clock for each member that can be wrong: a small library, compiled for the run, adds what a file says to what the system's
- * clock does. Monotonic time stays as it is. For one thread.
+ * Gives each member an adjustable wall clock. A small preloaded library, compiled for the run, adds an offset read from
+ * a file to the system time. Monotonic time is unaffected. Not thread-safe.
  */
 final class Clocks {
     private static final String SOURCE = "wallclock.c";
@@ -32,7 +32,7 @@ final class Clocks {
         this.folder = folder;
     }
 
-    /** Empty where there is no C compiler, or programs take no notice of what it makes. */
+    /** Compiles the library. Returns empty if there is no C compiler or preloading has no effect. */
     static Optional<Clocks> in(Path folder) throws IOException, InterruptedException {
         Files.createDirectories(folder);
         Path source = folder.resolve(SOURCE);
@@ -43,7 +43,7 @@ final class Clocks {
         return compiles(source, clocks.library) && clocks.areObeyed() ? Optional.of(clocks) : Optional.empty();
     }
 
-    /** Whether a program goes by them: not where it brings its own system library, or may load no other. */
+    /** Tests that preloading works. It fails for statically linked programs and where preloading is forbidden. */
     private boolean areObeyed() throws IOException, InterruptedException {
         int nobody = 0;
         List<String> command =
@@ -63,11 +63,11 @@ final class Clocks {
                             .exitCode()
                     == 0;
         } catch (IOException e) {
-            return false; // there is no cc
+            return false; // cc is not installed
         }
     }
 
-    /** The same program, with the clock of this member. */
+    /** Wraps the command so that it uses this member's clock. */
     ProgramCommand with(int number, ProgramCommand program) throws IOException {
         set(number, Duration.ZERO);
         List<String> command =
@@ -76,12 +76,12 @@ final class Clocks {
         return new ProgramCommand(command);
     }
 
-    /** Has it differ by so much from what it should say, at once. */
+    /** Sets the member's offset from the real time, effective immediately. */
     void set(MemberProcess member, Duration difference) throws IOException {
         set(member.number(), difference);
     }
 
-    /** In place: members have the file in memory. */
+    /** Overwrites the file in place, because members have it memory-mapped. */
     private void set(int number, Duration difference) throws IOException {
         ByteBuffer seconds = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
         seconds.putLong(0, difference.toSeconds());

@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The system's own programs, each for a moment. */
+/** Runs short-lived system commands. */
 final class Commands {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private Commands() {}
 
-    /** How a command has ended, and what it said. */
+    /** A command's exit code and output. */
     record Ended(int exitCode, String said) {}
 
     /** @throws CommandException if it fails */
@@ -31,7 +31,7 @@ final class Commands {
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (!process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
             process.destroyForcibly();
-            return new Ended(-1, "it did not end");
+            return new Ended(-1, "timed out");
         }
         return new Ended(process.exitValue(), said.strip());
     }

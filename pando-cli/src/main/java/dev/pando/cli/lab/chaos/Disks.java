@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A small disk for each member, in memory, which can be filled. Only within an {@link NamespaceSandbox}: nobody else sees them, and they are
- * gone with it. For one thread.
+ * Gives each member a small tmpfs disk that can be filled up. Works only inside a {@link NamespaceSandbox}, which hides
+ * the mounts from other processes and removes them when it ends. Not thread-safe.
  */
 final class Disks {
-    /** Some times what a member needs for its log, a snapshot and the next one. */
+    /** Several times the space that a member needs for its log and two snapshots. */
     private static final long BASE_BYTES = 16 << 20;
 
     private static final String FILLER = "filler";
@@ -23,15 +23,15 @@ final class Disks {
     private final long bytes;
 
     /**
-     * @param folder for them; is made
-     * @param keptBytes that a log which nobody compacts needs besides
+     * @param folder the parent of the mount points; created if missing
+     * @param keptBytes additional space for a log that is never compacted
      */
     Disks(Path folder, long keptBytes) {
         this.bytes = BASE_BYTES + keptBytes;
         this.folder = folder;
     }
 
-    /** Makes one, and gives the place for the member's data on it. */
+    /** Mounts a disk for the member and returns its data directory on that disk. */
     Path data(int number) throws IOException {
         Path disk = Files.createDirectories(disk(number));
         try {
@@ -43,7 +43,7 @@ final class Disks {
         return disk.resolve("data");
     }
 
-    /** There is no room for anything more, until something is deleted. */
+    /** Fills the member's disk, so that writes fail until something is deleted. */
     void fill(MemberProcess member) throws IOException {
         try (OutputStream filler = Files.newOutputStream(
                 disk(member.number()).resolve(FILLER), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
@@ -59,7 +59,7 @@ final class Disks {
                 filler.write(piece);
             }
         } catch (IOException full) {
-            // that was the aim
+            // expected: the disk is now full
         }
     }
 
@@ -67,12 +67,12 @@ final class Disks {
         Files.deleteIfExists(disk(member.number()).resolve(FILLER));
     }
 
-    /** A member has gone for good. */
+    /** Unmounts the disk of a member that is permanently gone. */
     void forget(MemberProcess member) throws IOException, InterruptedException {
         Commands.run("umount", "--lazy", disk(member.number()).toString());
     }
 
-    /** Copies what a member has to its folder, for people. */
+    /** Copies the member's data to its output directory for later inspection. */
     void keep(MemberProcess member) throws IOException, InterruptedException {
         if (Files.exists(member.data()) && Files.exists(member.home())) {
             Commands.run("cp", "-r", member.data().toString(), member.home().toString());

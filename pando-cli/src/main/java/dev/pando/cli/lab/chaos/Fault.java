@@ -4,49 +4,49 @@ import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
 import java.util.Set;
 
-/** A way to do harm. */
+/** A fault that can be injected into the cluster. */
 interface Fault {
 
-    /** What it is called in reports. */
+    /** The fault's kind, which names it in reports. */
     FaultKind kind();
 
     /**
-     * Does it.
+     * Injects the fault.
      *
-     * @return what was done, and how it is mended
-     * @throws dev.pando.cli.CommandException if the cluster does not come through what it has to come through: a finding
+     * @return the injected fault and how to heal it
+     * @throws dev.pando.cli.CommandException if the cluster fails a step that it must survive; this is a violation
      */
     Harm inflict() throws IOException, InterruptedException;
 
-    /** Mends what was done, and returns when it is. */
+    /** Heals a fault, returning once it is healed. */
     interface Mending {
         void mend() throws IOException, InterruptedException;
     }
 
-    /** Whether anybody has felt what was done. Asked once, before it is mended; may wait for a while until somebody has. */
+    /** Reports whether a fault affected any member. Called once, before healing; may wait a while for the effect. */
     interface Effect {
         boolean isFelt() throws IOException, InterruptedException;
     }
 
     /**
-     * What was done.
+     * An injected fault.
      *
-     * @param what for people
-     * @param victims who does not run now, or does not hear all of the others. The others do
-     * @param effect what nobody has felt does not count
-     * @param mending undoes it
+     * @param what a description for the progress log
+     * @param victims the members that are down or cannot reach all others; the rest can reach each other
+     * @param effect whether the fault had an effect; a fault without one is not counted
+     * @param mending undoes the fault
      */
     record Harm(String what, Set<MemberProcess> victims, Effect effect, Mending mending) {
         public Harm {
             victims = Set.copyOf(victims);
         }
 
-        /** It is felt in any case. */
+        /** A fault that always has an effect. */
         Harm(String what, Set<MemberProcess> victims, Mending mending) {
             this(what, victims, () -> true, mending);
         }
 
-        /** It is over already. */
+        /** A fault that is already over and needs no healing. */
         static Harm past(String what) {
             return new Harm(what, Set.of(), () -> {});
         }

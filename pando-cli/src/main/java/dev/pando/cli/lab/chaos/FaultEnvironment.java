@@ -13,12 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What members have around them, and what faults change there.
+ * The parts of the members' environment that faults manipulate.
  *
- * @param network through which they talk
- * @param disks of their own; null where their data is in their folders
- * @param clocks of their own; null where they have the machine's
- * @param certificates null for connections without TLS
+ * @param network the network between the members
+ * @param disks per-member disks; null if the data is in the members' ordinary directories
+ * @param clocks per-member wall clocks; null if members use the host's clock
+ * @param certificates the TLS files; null without TLS
  */
 record FaultEnvironment(
         Network network,
@@ -26,7 +26,7 @@ record FaultEnvironment(
         @Nullable Clocks clocks,
         @Nullable Certificates certificates) implements PlacementStrategy {
 
-    /** What it is, for people. */
+    /** A description for reports. */
     String label() {
         return network.label() + (certificates == null ? "" : ", with TLS");
     }
@@ -47,12 +47,12 @@ record FaultEnvironment(
         return disks == null ? PlacementStrategy.super.data(number, home) : disks.data(number);
     }
 
-    /** Null for connections without. */
+    /** The clients' TLS options; null without TLS. */
     @Nullable TlsOptions tlsOfClients() throws IOException {
         return certificates == null ? null : certificates.ofClients();
     }
 
-    /** Has what members have on disks that end with the run outlive it, in their folders. */
+    /** Copies the members' data from the temporary disks to their directories, so that it outlives the run. */
     void keepData(List<MemberProcess> members) throws IOException, InterruptedException {
         if (disks != null) {
             for (MemberProcess member : members) {
@@ -61,7 +61,7 @@ record FaultEnvironment(
         }
     }
 
-    /** A member has gone for good. */
+    /** Releases the resources of a member that is permanently gone. */
     void forget(MemberProcess member) throws IOException, InterruptedException {
         network.forget(member);
         if (disks != null) {

@@ -2,27 +2,27 @@ package dev.pando.cli.lab.chaos;
 
 import java.util.Locale;
 
-/** Ways to do harm, by name. */
+/** The kinds of faults that {@code --faults} selects from. */
 enum FaultKind {
-    /** SIGKILL, for one member, a majority or all, and launched again. */
+    /** One member, a majority or all are killed with SIGKILL and restarted. */
     KILL,
-    /** SIGSTOP, for up to ten election timeouts. */
+    /** Members are paused with SIGSTOP for up to ten election timeouts. */
     PAUSE,
-    /** Each member in turn is closed in good order, and resumed. */
+    /** Each member in turn is shut down gracefully and restarted. */
     RESTART,
     /** A member joins, and one leaves. */
     MEMBERSHIP,
-    /** A member's data is lost, and a new one takes its place. */
+    /** A member loses its data and is replaced. */
     REPLACE,
-    /** Some members do not hear some others, in one direction or both. */
+    /** Traffic between some members is blocked, in one direction or both. */
     PARTITION,
-    /** What some members send comes late, or is lost at first. */
+    /** Packets from some members are delayed, or lost and retransmitted. */
     SLOW,
-    /** The disks of some members take nothing more. */
+    /** Some members' disks are filled up. */
     FULL_DISK,
-    /** The wall clocks of some members jump, and back again. */
+    /** Some members' wall clocks jump, and later jump back. */
     CLOCK_JUMP,
-    /** The authority that has signed all certificates is replaced. */
+    /** The certificate authority is rotated. */
     AUTHORITY;
 
     String label() {
@@ -35,6 +35,6 @@ enum FaultKind {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("there is no fault '" + label + "'");
+        throw new IllegalArgumentException("unknown fault '" + label + "'");
     }
 }

@@ -6,18 +6,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** The disks of some members have no room for anything more, until one of them has said so. */
+/** Fault: keeps some members' disks full until one of them logs that it is out of space. */
 final class FullDisk implements Fault {
     private static final int FILL_MS = 10;
 
-    /** What a member says then. Clients can't be asked: where a majority lacks room, none gets in. */
+    /**
+     * Part of the message that a member logs when its disk is full. A client cannot be used to detect this, because
+     * none can connect while a majority is out of space.
+     */
     private static final String COMPLAINT = "has no room for";
 
     private final Disks disks;
     private final Victims victims;
     private final Duration patience;
 
-    /** @param patience how long it may take until somebody needs room */
+    /** @param patience how long to wait for a member to run out of space */
     FullDisk(Disks disks, Victims victims, Duration patience) {
         this.disks = disks;
         this.victims = victims;
@@ -47,7 +50,7 @@ final class FullDisk implements Fault {
         }
     }
 
-    /** What members delete meanwhile is taken from them, before they fill it again themselves. */
+    /** Waits for an out-of-space message. Keeps refilling the disks, so that members cannot reuse space they free. */
     private boolean isFelt(List<MemberProcess> full, long before) throws IOException, InterruptedException {
         long endNs = System.nanoTime() + patience.toNanos();
         while (complaints(full) == before) {

@@ -3,11 +3,11 @@ package dev.pando.cli.lab.chaos;
 import java.time.Duration;
 import java.util.Collection;
 
-/** Times without an acknowledged write. */
+/** Measures the gaps between acknowledged writes. */
 final class Gap {
     private Gap() {}
 
-    /** The longest between two of them; zero if there are fewer. */
+    /** The longest time between two consecutive acknowledged writes; zero if there are fewer than two. */
     static Duration longest(Collection<? extends Call> calls) {
         long[] ends = calls.stream()
                 .filter(Call::isAcknowledgedWrite)

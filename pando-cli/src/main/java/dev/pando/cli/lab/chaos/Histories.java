@@ -10,18 +10,18 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Calls as the oracles of the testkit take them. What happened at the same nanosecond counts as having happened at once: that excuses more than it
- * should, never less.
+ * Converts calls to a history for the testkit's checkers. Events in the same nanosecond are treated as concurrent,
+ * which can hide a violation but never report a false one.
  */
 final class Histories {
     private Histories() {}
 
-    /** That a call began, or was answered. */
+    /** The start or end of a call. */
     private record Event(long atNs, boolean isEnd, int call) {}
 
     /**
-     * @param asked what a call was to do
-     * @param answered what its client has learned; empty for nothing
+     * @param asked maps a call to its operation
+     * @param answered maps a call to the result that its client saw; empty if there was none
      */
     static <C extends Call> History of(
             List<C> calls, Function<C, Operation> asked, Function<C, Optional<Result>> answered) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** SIGKILL for some members, sometimes once more for one that has only just begun to come up. */
+/** Fault: kills some members with SIGKILL, and sometimes kills one again while it is restarting. */
 final class Kill implements Fault {
     private static final int AGAIN_PERCENT = 25;
     private static final int MAX_COMING_UP_MS = 1_500;

@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether a correct log could have given these answers and these entries: everybody has read the same, without gaps; and each acknowledged
- * append stands there once, where its client was told, and after all that was acknowledged before it began ({@link LogOrder}).
+ * Checks the log workload. All readers must have seen the same entries, without gaps. Each acknowledged append must
+ * appear exactly once, at the position returned to its client, and after all appends acknowledged before it started
+ * ({@link LogOrder}).
  */
 final class LogChecker {
     private LogChecker() {}
 
     /**
-     * The first thing that is wrong with each reading, in one sentence.
+     * Returns the first violation in each observed log, one sentence each.
      *
-     * @param readings one at least
+     * @param readings at least one observed log
      */
     static List<String> violations(List<AppendCall> calls, List<ObservedLog> readings) {
         History history = Histories.of(calls, call -> new Operation.Write("log", call.value()), LogChecker::answer);
@@ -57,7 +58,7 @@ final class LogChecker {
 
     private static Optional<String> earlyEnd(ObservedLog reading) {
         return Optional.ofNullable(reading.failure())
-                .map(why -> "nothing came after entry " + reading.entries().size() + ": " + why);
+                .map(why -> "reading stopped after entry " + reading.entries().size() + ": " + why);
     }
 
     private static Optional<String> difference(ObservedLog reading, ObservedLog longest) {

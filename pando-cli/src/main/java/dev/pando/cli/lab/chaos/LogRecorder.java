@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Notes all that a listener is given, on a thread of its own, which ends with that listener. */
+/** Records every entry that a listener receives. Its thread ends when the listener does. */
 final class LogRecorder {
     private static final int PATIENCE_SECONDS = 60;
 
@@ -24,7 +24,7 @@ final class LogRecorder {
         this.who = who;
     }
 
-    /** Begins. */
+    /** Starts recording. */
     static LogRecorder to(Listener listener, String who) {
         LogRecorder listening = new LogRecorder(who);
         Thread thread = new Thread(() -> listening.run(listener), "chaos-listener");
@@ -54,14 +54,14 @@ final class LogRecorder {
         notifyAll();
     }
 
-    /** Waits until the listener has come to an index or has ended, for a minute at most. */
+    /** Waits up to a minute for the listener to reach an index or end, and returns what it received. */
     synchronized ObservedLog upTo(long index) throws InterruptedException {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (lastIndex < index && !hasEnded) {
             long leftNs = deadlineNs - System.nanoTime();
             if (leftNs <= 0) {
                 return new ObservedLog(
-                        who, List.copyOf(entries), "the rest did not come within " + PATIENCE_SECONDS + " s");
+                        who, List.copyOf(entries), "the remaining entries did not arrive within " + PATIENCE_SECONDS + " s");
             }
             TimeUnit.NANOSECONDS.timedWait(this, leftNs);
         }

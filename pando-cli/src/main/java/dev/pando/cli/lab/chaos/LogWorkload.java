@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** Clients append to a log that belongs to no machine, and two of them listen to it through all faults. Nobody compacts it. */
+/**
+ * Workload in which clients append to a log without state machines, and two of them listen to it throughout the run.
+ * The log is never compacted.
+ */
 final class LogWorkload implements Workload {
-    /** Of a run: all of them are kept, by each member and by who judges. */
+    /** The limit per run, because every member and the checker keep all appends. */
     static final int MAX_APPENDS = 1_000_000;
 
-    /** More than an append takes on disk, with its share of small files and their indexes. */
+    /** An upper bound on the disk space per append, including the overhead of small segments and their indexes. */
     static final int DISK_BYTES_PER_APPEND = 400;
 
     private final Calls calls;

@@ -5,14 +5,14 @@ import dev.pando.cli.output.Json;
 import java.util.Locale;
 
 /**
- * One call of one client on the map, and what it was answered.
+ * One client call on the map and its outcome.
  *
- * @param client who asked, from 0
- * @param value what was written, or what a read has found; {@link #ABSENT} for nothing. No two writes of a run have the same
- * @param expected what a compare-and-set wants to replace, as this client had read it; {@link #ABSENT} for nothing
- * @param version of the value that the key has, as the answer says; {@link #NO_VERSION} for none, or {@link #UNSAID}
- * @param startNs when it was asked, since the run began
- * @param endNs when it was answered, or given up
+ * @param client the calling client's number, from 0
+ * @param value the value written (unique within a run) or read; {@link #ABSENT} for none
+ * @param expected the value that a compare-and-set expects, as this client read it; {@link #ABSENT} for none
+ * @param version the key's version in the response; may be {@link #NO_VERSION} or {@link #UNSAID}
+ * @param startNs when the call started, relative to the start of the run
+ * @param endNs when the call returned or was abandoned
  */
 record MapCall(
         int client,
@@ -27,13 +27,13 @@ record MapCall(
         implements Call {
     static final long ABSENT = 0;
 
-    /** As a version: the answer says nothing of it, or there was none. */
+    /** Version marker: there was no response, or it contained no version. */
     static final long UNSAID = -1;
 
-    /** As a version: that of a key without a value. */
+    /** The version of a key that has no value. */
     static final long NO_VERSION = 0;
 
-    /** What was asked. */
+    /** The type of call. */
     enum Kind {
         PUT,
         READ,

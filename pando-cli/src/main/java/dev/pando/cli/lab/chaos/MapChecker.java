@@ -17,15 +17,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a correct map could have given its clients these answers: each key is held against the oracle of linearizability, and
- * each version is that of one value, which nobody puts twice.
+ * Checks the map workload: each key's history must be linearizable, and versions and values must correspond one to one,
+ * since no value is put twice.
  */
 final class MapChecker {
     private final List<String> violations = new ArrayList<>();
 
     private MapChecker() {}
 
-    /** Looks at the calls of a run. */
+    /** Checks the calls of a run. */
     static MapChecker of(Collection<MapCall> calls) {
         MapChecker judgement = new MapChecker();
         Map<Long, Long> values = judgement.valuesByVersion(calls);
@@ -39,12 +39,12 @@ final class MapChecker {
         return judgement;
     }
 
-    /** In one sentence each. */
+    /** The violations found, one sentence each. */
     List<String> violations() {
         return List.copyOf(violations);
     }
 
-    /** Of a key, which is a register: there is always an answer. */
+    /** Checks one key's history. A key is a register, so the check is always conclusive. */
     private void judge(History history) {
         Counterexample why = Linearizability.check(history).counterexample();
         if (why != null) {
@@ -52,7 +52,7 @@ final class MapChecker {
         }
     }
 
-    /** What each version is of, as far as anybody was told. A version is of one value, and a value has one: it is put once. */
+    /** Maps each version that a client saw to its value, and checks that the mapping is one to one. */
     private Map<Long, Long> valuesByVersion(Collection<MapCall> calls) {
         Map<Long, Long> values = new HashMap<>();
         Map<Long, Long> versions = new HashMap<>();
@@ -61,7 +61,7 @@ final class MapChecker {
                 Long value = values.putIfAbsent(call.version(), call.value());
                 Long version = versions.putIfAbsent(call.value(), call.version());
                 if (value != null && value != call.value()) {
-                    violations.add("version %d of key %s is that of %d and of %d"
+                    violations.add("version %d of key %s was reported for two values, %d and %d"
                             .formatted(call.version(), call.key(), value, call.value()));
                 } else if (version != null && version != call.version()) {
                     violations.add("value %d of key %s was put twice, as version %d and as version %d"
@@ -73,19 +73,19 @@ final class MapChecker {
         return values;
     }
 
-    /** Whoever does not do what it was asked for says what was there instead. */
+    /** Checks that no compare-and-set was rejected while reporting the very value that it expected. */
     private void checkRefusals(Collection<MapCall> calls, Map<Long, Long> values) {
         for (MapCall call : calls) {
             Long held = heldInstead(call, values);
             if (held != null && held == call.expected()) {
                 violations.add(
-                        "client %d's compare-and-set of key %s to %d was refused, although the key held what it expected"
+                        "client %d's compare-and-set of key %s to %d was rejected, although the key held the expected value"
                                 .formatted(call.client(), call.key(), call.value()));
             }
         }
     }
 
-    /** What a key had when a compare-and-set was refused; null if it was not, or nobody can say. */
+    /** The value that the key held when a compare-and-set was rejected; null if it was not, or the value is unknown. */
     private static @Nullable Long heldInstead(MapCall call, Map<Long, Long> values) {
         boolean isRefusal = call.kind() == Kind.CAS && call.outcome() == Outcome.FAIL;
         return isRefusal ? values.get(call.version()) : null;

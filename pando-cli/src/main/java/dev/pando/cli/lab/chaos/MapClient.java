@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A client of the map: reads, puts, and compares and sets what it has just read, one call after the other, on keys that all
- * clients use. For one thread.
+ * A map client that issues one call at a time on keys shared by all clients: a read, a put, or a compare-and-set of a
+ * value it has just read. Not thread-safe.
  */
 final class MapClient {
     private static final int READS_PERCENT = 50;
@@ -28,9 +28,9 @@ final class MapClient {
     private final AtomicLong lastValue;
 
     /**
-     * @param number from 0
-     * @param reads how it reads
-     * @param lastValue that any client has written: each takes the next
+     * @param number the client's number, from 0
+     * @param reads the read consistency
+     * @param lastValue a counter shared by all clients, which makes written values unique
      */
     MapClient(int number, ReplicatedMap map, Consistency reads, Random random, Calls calls, AtomicLong lastValue) {
         this.number = number;
@@ -45,7 +45,7 @@ final class MapClient {
         return "k" + number;
     }
 
-    /** One call, or a read and a compare-and-set after it, on one of so many keys. */
+    /** Performs one call, or a read followed by a compare-and-set, on a random key. */
     void step(int keys) {
         String key = key(random.nextInt(keys));
         int choice = random.nextInt(100);

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Clients read, put, and compare and set a few keys of the ready map. */
+/** Workload in which clients read, put and compare-and-set a few keys of a {@link ReplicatedMap}. */
 final class MapWorkload implements Workload {
     private static final String MAP = "chaos";
 
-    /** What members are started with: logs are compacted, and snapshots fetched, all the time. */
+    /** Member options. The low threshold causes frequent compaction and snapshot transfers. */
     static final List<String> MEMBER_ARGUMENTS = List.of("--map", MAP, "--compact-after", "256KiB");
 
     private final ChaosRun.Settings settings;
@@ -60,7 +60,7 @@ final class MapWorkload implements Workload {
         MapClient client = clientOf(number, ReplicatedMap.of(connection, MAP));
         for (int key = 0; key < settings.keys(); key++) {
             if (client.read(MapClient.key(key)).outcome() != Call.Outcome.OK) {
-                unanswered.add("%s did not say what key %s has although nothing is in its way any more"
+                unanswered.add("%s failed to read key %s although all faults are healed"
                         .formatted(member, MapClient.key(key)));
             }
         }

@@ -4,7 +4,7 @@ import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
 
-/** A member joins, and one leaves: any of them, the leader too. */
+/** Fault: a member joins, then a random member leaves, possibly the leader. */
 final class MembershipChurn implements Fault {
     private final Cluster cluster;
     private final FaultEnvironment surroundings;
@@ -27,6 +27,6 @@ final class MembershipChurn implements Fault {
         MemberProcess leaving = victims.one();
         cluster.leave(leaving);
         surroundings.forget(leaving);
-        return Harm.past("had %s join and %s leave".formatted(Names.of(joined), Names.of(leaving)));
+        return Harm.past("member %s joined and member %s left".formatted(Names.of(joined), Names.of(leaving)));
     }
 }

@@ -4,7 +4,7 @@ import dev.pando.cli.lab.process.MemberProcess;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
-/** Members by their numbers, for people. */
+/** Formats members as their numbers, for progress messages. */
 final class Names {
     private Names() {}
 

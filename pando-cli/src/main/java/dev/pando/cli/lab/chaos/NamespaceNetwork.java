@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A network namespace of its own for each member, all on one bridge, with the caller at the bridge itself. Lives within
- * a namespace that was made for the run ({@link NamespaceSandbox}), and is gone with it.
+ * Puts each member in its own network namespace, all attached to one bridge on which this process also has an address.
+ * Exists only inside the run's {@link NamespaceSandbox} and disappears with it.
  *
- * <p>What is cut is sent to a hardware address that nobody has: it is lost, as on a broken cable, and the sender's kernel goes
- * on sending it again.
+ * <p>A link is blocked by sending its packets to an unused MAC address. They are dropped silently, as on a broken
+ * cable, and the sender's kernel keeps retransmitting.
  */
 final class NamespaceNetwork implements Network {
     private static final String PREFIX = "10.213.7.";
@@ -31,13 +31,13 @@ final class NamespaceNetwork implements Network {
     private final List<Cut> cuts = new ArrayList<>();
     private final List<Integer> slowed = new ArrayList<>();
 
-    /** One direction, by the numbers of the members. */
+    /** A blocked direction between two member numbers. */
     private record Cut(int from, int to) {}
 
     /**
-     * Sets the bridge up.
+     * Sets up the bridge.
      *
-     * @param hasTls whether members have certificates; otherwise they trust this network
+     * @param hasTls whether members use TLS; otherwise they run with {@code --insecure}
      */
     NamespaceNetwork(ProgramCommand program, boolean hasTls) throws IOException, InterruptedException {
         this.program = program;
@@ -49,7 +49,7 @@ final class NamespaceNetwork implements Network {
         canSlow = netemWorks();
     }
 
-    /** Not every kernel has netem, nor every machine tc. */
+    /** Tests for netem, which some kernels lack, and for the tc command. */
     private static boolean netemWorks() throws IOException, InterruptedException {
         try {
             Commands.Ended ended =
@@ -59,7 +59,7 @@ final class NamespaceNetwork implements Network {
             }
             return ended.exitCode() == 0;
         } catch (IOException e) {
-            return false; // there is no tc
+            return false; // tc is not installed
         }
     }
 
@@ -164,7 +164,7 @@ final class NamespaceNetwork implements Network {
 
     @Override
     public void close() {
-        // all of it goes with the namespace that it is in
+        // everything is removed with the enclosing namespace
     }
 
     private static String namespace(int number) {
@@ -175,7 +175,7 @@ final class NamespaceNetwork implements Network {
         return "veth" + number;
     }
 
-    /** After many members the addresses of those that are gone come again. */
+    /** The member's IP address. Addresses wrap around, reusing those of members that left long ago. */
     private static String host(int number) {
         return PREFIX + ((number - 1) % MAX_HOST + 1);
     }

@@ -15,30 +15,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs this program once more, in network, mount and process namespaces of its own: the kernel ends all that runs in them, and
- * takes away what was set up there, when that program ends, however it does. It ends in good order when its standard input does, and so
- * with whoever runs it. Needs root, and {@code unshare} and {@code ip}.
+ * Reruns this CLI in new network, mount and PID namespaces. However the child exits, the kernel kills all processes in
+ * them and removes what was set up there. The child shuts down gracefully when its standard input closes, so it never
+ * outlives its parent. Requires root, {@code unshare} and {@code ip}.
  */
 final class NamespaceSandbox {
     private static final int END_PATIENCE_S = 10;
     private static final int BUFFER_BYTES = 8 << 10;
 
-    /** Where namespaces get their names: a folder that nobody else sees. */
+    /** Holds the network namespace names. A private tmpfs is mounted over it inside the sandbox. */
     private static final Path HIDDEN = Path.of("/run");
 
-    /** For whatever is to be gone with the enclosure. */
+    /** The parent of the members' disks, which disappear with the sandbox. */
     static final Path DISKS = HIDDEN.resolve("pando-disks");
 
     private static final String SCRIPT =
             "mount -t tmpfs tmpfs " + HIDDEN + " && mkdir " + HIDDEN + "/netns && exec \"$@\"";
 
-    /** All that a run needs. */
+    /** A shell command that tests every capability a run needs. */
     private static final String PROBE = "ip link add pando0 type bridge && ip netns add probe"
             + " && ip link add probe0 type veth peer name eth0 netns probe && ip -n probe link set lo up";
 
     private NamespaceSandbox() {}
 
-    /** Whether this machine and this user can. */
+    /** Whether this host and user can create the sandbox. */
     static boolean isPossible() throws IOException, InterruptedException {
         if (!Stream.of("unshare", "ip", "sh", "mount", "mkdir").allMatch(NamespaceSandbox::isOnPath)) {
             return false;
@@ -51,12 +51,12 @@ final class NamespaceSandbox {
                 == 0;
     }
 
-    /** Whether a file there would be gone with the enclosure. */
+    /** Whether a file at this path would disappear with the sandbox. */
     static boolean hides(Path file) {
         return file.toAbsolutePath().normalize().startsWith(HIDDEN);
     }
 
-    /** Runs it with these arguments, and passes on what it prints; gives its exit code. */
+    /** Runs the CLI in the sandbox, forwards its output and returns its exit code. */
     static int run(ProgramCommand program, List<String> arguments, CliContext environment)
             throws IOException, InterruptedException {
         Process process = new ProcessBuilder(enclosed(program.with(arguments))).start();
@@ -73,7 +73,7 @@ final class NamespaceSandbox {
         }
     }
 
-    /** Returns at the end of what there is. */
+    /** Copies a stream until it ends. */
     private static void passOn(InputStream from, PrintStream to) {
         byte[] bytes = new byte[BUFFER_BYTES];
         try {
@@ -86,7 +86,7 @@ final class NamespaceSandbox {
         }
     }
 
-    /** Within the enclosure: ends this process when its standard input ends. */
+    /** Called inside the sandbox: makes this process exit when its standard input closes. */
     static void endWithInput(InputStream in) {
         Thread watch = new Thread(
                 () -> {
@@ -109,7 +109,7 @@ final class NamespaceSandbox {
         try {
             process.getOutputStream().close();
             if (!process.waitFor(END_PATIENCE_S, TimeUnit.SECONDS)) {
-                process.destroyForcibly(); // and the kernel whatever runs in it
+                process.destroyForcibly(); // the kernel then kills everything in the sandbox
             }
         } catch (IOException | InterruptedException e) {
             process.destroyForcibly();

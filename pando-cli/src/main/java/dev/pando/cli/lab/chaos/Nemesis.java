@@ -22,14 +22,14 @@ import java.util.Set;
 import java.util.function.DoubleConsumer;
 
 /**
- * Does harm, lets it stand for a while, mends it, waits until the cluster serves again, and goes on so until time is over;
- * sometimes two faults stand at once. For one thread.
+ * Schedules faults. Until time runs out, it injects a fault, leaves it active for a while, heals it and waits for the
+ * cluster to serve again. Sometimes two faults are active at once. Not thread-safe.
  */
 final class Nemesis {
     private static final int MAX_CALM_MS = 3_000;
     private static final int SECOND_PERCENT = 30;
 
-    /** Those that stand for a while, so that another can be added. */
+    /** The faults that stay active until healed, and so can overlap with another. */
     private static final Set<FaultKind> STANDING = EnumSet.of(
             FaultKind.KILL,
             FaultKind.PAUSE,
@@ -38,7 +38,7 @@ final class Nemesis {
             FaultKind.FULL_DISK,
             FaultKind.CLOCK_JUMP);
 
-    /** How long the cluster may take, at the least, to acknowledge a write once nothing is in its way. */
+    /** The minimum time that the cluster is given to acknowledge a write after all faults are healed. */
     private static final Duration MIN_RECOVERY_LIMIT = Duration.ofSeconds(30);
 
     private final Cluster cluster;
@@ -51,8 +51,8 @@ final class Nemesis {
     private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
 
     /**
-     * @param faults to choose from
-     * @param longest that any of them stands
+     * @param faults the faults to choose from
+     * @param longest the maximum time that a fault stays active
      * @param availability is told whether a majority is healthy
      */
     Nemesis(
@@ -73,10 +73,10 @@ final class Nemesis {
     }
 
     /**
-     * Goes on until a moment of the run; nothing stands when it returns.
+     * Injects faults until the given time of the run. No fault is active on return.
      *
-     * @param elapsed is told again and again which part of the time is over, from 0 to 1
-     * @throws CommandException if the cluster did not come through something, or does not serve when all is mended
+     * @param elapsed repeatedly receives the elapsed fraction of the time, from 0 to 1
+     * @throws CommandException if the cluster does not survive a fault, or does not recover after healing
      */
     void run(long untilNs, DoubleConsumer elapsed) throws IOException, InterruptedException {
         availability.majorityIs(true, calls.nowNs());
@@ -87,7 +87,7 @@ final class Nemesis {
         }
     }
 
-    /** How often each was done, and felt. */
+    /** How often each kind of fault was injected and had an effect. */
     Map<FaultKind, Integer> counts() {
         return Map.copyOf(counts);
     }
@@ -118,7 +118,7 @@ final class Nemesis {
         awaitService();
         for (MemberProcess member : cluster.members()) {
             if (!member.isRunning()) {
-                throw member.failure("has ended, and nobody had it end");
+                throw member.failure("exited unexpectedly");
             }
         }
     }
@@ -139,7 +139,7 @@ final class Nemesis {
         availability.majorityIs((members - victims.size()) * 2 > members, calls.nowNs());
     }
 
-    /** Three of the longest, which are ten election timeouts each, or the least. */
+    /** Three times the maximum fault duration of ten election timeouts, but at least the minimum. */
     private Duration recoveryLimit() {
         Duration limit = longest.multipliedBy(3);
         return limit.compareTo(MIN_RECOVERY_LIMIT) < 0 ? MIN_RECOVERY_LIMIT : limit;
@@ -148,7 +148,7 @@ final class Nemesis {
     private void awaitService() throws InterruptedException {
         long mendedNs = calls.nowNs();
         Await.until(
-                () -> "a write is acknowledged although nothing is in its way any more",
+                () -> "a write is acknowledged after all faults were healed",
                 recoveryLimit(),
                 () -> calls.hasAcknowledgedSince(mendedNs));
     }

@@ -6,37 +6,37 @@ import dev.pando.cli.support.CommandException;
 import java.io.IOException;
 import java.time.Duration;
 
-/** What the members talk through. For one thread. */
+/** The network between the members, with fault injection. Not thread-safe. */
 interface Network extends PlacementStrategy, AutoCloseable {
 
-    /** What it is, for people. */
+    /** A description for reports. */
     String label();
 
-    /** A listen address for a member in this very process, which no fault of the network hits. */
+    /** A listen address for a member in this process, which network faults do not affect. */
     String ownAddress();
 
-    /** Whether {@link #cut} works. */
+    /** Whether {@link #cut} is supported. */
     boolean canCut();
 
-    /** From now on nothing that one sends gets to the other. Connections stay as they are, and nobody is told. */
+    /** Silently blocks all traffic from one member to another. Connections stay open. */
     void cut(MemberProcess from, MemberProcess to) throws IOException, InterruptedException;
 
-    /** Whether {@link #slow} works. */
+    /** Whether {@link #slow} is supported. */
     boolean canSlow();
 
     /**
-     * What a member sends arrives late, and a part of it not at the first attempt, where that can be had.
+     * Delays a member's outgoing traffic and, if supported, drops some packets so that they are retransmitted.
      *
-     * @param lossPercent of its packets
-     * @throws CommandException if it {@link #canSlow} not
+     * @param lossPercent the percentage of packets to drop
+     * @throws CommandException if {@link #canSlow} is false
      */
     void slow(MemberProcess member, Duration delay, Duration jitter, int lossPercent)
             throws IOException, InterruptedException;
 
-    /** All is as it was at first. */
+    /** Removes all network faults. */
     void heal() throws IOException, InterruptedException;
 
-    /** A member has gone for good. */
+    /** Releases the resources of a member that is permanently gone. */
     void forget(MemberProcess member) throws IOException, InterruptedException;
 
     @Override

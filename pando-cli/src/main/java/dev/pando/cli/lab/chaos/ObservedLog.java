@@ -7,21 +7,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log as somebody was given it, from its beginning.
+ * The log as one reader received it, from the beginning.
  *
- * @param who for people
- * @param entries of all kinds, in the order in which they came
- * @param failure why no more came; null if all did that was waited for
+ * @param who the reader's name, for messages
+ * @param entries the entries of all kinds, in the order received
+ * @param failure why reading stopped early; null if all expected entries arrived
  */
 record ObservedLog(
         String who, List<CommittedWrite> entries, @Nullable String failure) {
-    /** As the value of an entry that the cluster has appended by itself. */
+    /** The value recorded for an entry that the cluster appended itself. */
     static final long NO_VALUE = 0;
 
-    /** As the value of a payload that no client makes. */
+    /** The value recorded for a payload that no client produces. */
     private static final long GARBLED = -1;
 
-    /** What is kept of an entry. */
+    /** Reduces an entry to its index, term and value. */
     static CommittedWrite of(Entry entry) {
         byte[] payload = entry.payload();
         long value = payload.length == Long.BYTES ? ByteBuffer.wrap(payload).getLong() : GARBLED;
@@ -29,7 +29,7 @@ record ObservedLog(
         return new CommittedWrite(entry.index(), entry.term(), entry.kind() == Entry.Kind.DATA ? ofClient : NO_VALUE);
     }
 
-    /** What clients have appended. */
+    /** The entries that clients appended. */
     List<CommittedWrite> appends() {
         return entries.stream().filter(entry -> entry.value() != NO_VALUE).toList();
     }

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Some members do not hear some others. Clients hear all of them, those that are cut off too. */
+/** Fault: blocks traffic between some members. Clients can still reach all members. */
 final class Partition implements Fault {
     private static final int SMALLEST_RING = 4;
 
@@ -17,19 +17,21 @@ final class Partition implements Fault {
     private final Victims victims;
     private final Random random;
 
-    /** How they are cut off from each other. */
+    /** The topology of a partition. */
     enum Shape {
-        /** One hears nobody and nobody hears it. */
+        /** One member can neither send nor receive. */
         ISOLATED,
-        /** A majority and the others do not hear each other. */
+        /** A majority and a minority cannot reach each other. */
         HALVES,
-        /** One hears all, and nobody hears it. */
+        /** One member can receive but not send. */
         MUTE,
-        /** One hears nobody, and all hear it. */
+        /** One member can send but not receive. */
         DEAF,
-        /** Two parts that only one member hears, and that hear only that. */
+        /** Two groups cannot reach each other, but both can reach one bridge member. */
         BRIDGE,
-        /** Each hears its two neighbours alone: each hears a majority, and no two the same. Only of four or more. */
+        /**
+         * Each member reaches only its two neighbours, so each sees a different majority. Needs four or more members.
+         */
         RING
     }
 
@@ -56,20 +58,20 @@ final class Partition implements Fault {
         }
         Set<MemberProcess> hit = victims(shape, all, firstIsInMajority);
         return new Harm(
-                "cut off %s (%s)".formatted(Names.of(hit), shape.name().toLowerCase(Locale.ROOT)), hit, network::heal);
+                "partitioned %s (%s)".formatted(Names.of(hit), shape.name().toLowerCase(Locale.ROOT)), hit, network::heal);
     }
 
-    /** Those that make sense for so many members. */
+    /** The shapes that apply to a cluster of this size. */
     static List<Shape> shapes(int members) {
         return Stream.of(Shape.values())
                 .filter(shape -> shape != Shape.RING || members >= SMALLEST_RING)
                 .toList();
     }
 
-    /** One direction. */
+    /** A blocked direction between two members. */
     record Cut(MemberProcess from, MemberProcess to) {}
 
-    /** What is cut, with all members in a random order. */
+    /** Returns the directions to block, given all members in random order. */
     static List<Cut> cuts(Shape shape, List<MemberProcess> all, boolean firstIsInMajority) {
         List<Cut> cuts = new ArrayList<>();
         int size = all.size();
@@ -97,7 +99,7 @@ final class Partition implements Fault {
         };
     }
 
-    /** Those of whom the others are a majority that hear each other; all, where nobody can say that. */
+    /** The members outside a fully connected majority; all members if there is no such majority. */
     static Set<MemberProcess> victims(Shape shape, List<MemberProcess> all, boolean firstIsInMajority) {
         return switch (shape) {
             case ISOLATED, MUTE, DEAF -> Set.of(all.get(0));
@@ -109,7 +111,7 @@ final class Partition implements Fault {
         };
     }
 
-    /** From one of the random order up to before another. */
+    /** A half-open range of positions in the shuffled member list. */
     private record Range(int from, int to) {
         boolean has(int index) {
             return index >= from && index < to;

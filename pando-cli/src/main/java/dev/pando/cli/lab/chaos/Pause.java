@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
-/** SIGSTOP for some members: they do nothing, and notice nothing of it. */
+/** Fault: freezes some members with SIGSTOP, which they cannot detect. */
 final class Pause implements Fault {
     private final Victims victims;
 

@@ -18,14 +18,14 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Loopback, with a relay before each member: all who call a member go through its relay, which holds back, or delays, what they
- * say and are told. Needs no privileges.
+ * A loopback network with a {@link FaultProxy} in front of each member. All connections to a member go through its
+ * proxy, which can block or delay traffic in either direction. Needs no privileges.
  */
 final class ProxyNetwork implements Network {
     private final ProgramCommand program;
     private final Random random;
     private final boolean hasTls;
-    /** By the numbers of the members. */
+    /** The proxies, by member number. */
     private final Map<Integer, FaultProxy> relays = new HashMap<>();
 
     private final List<Hold> holds = new ArrayList<>();
@@ -34,8 +34,8 @@ final class ProxyNetwork implements Network {
     private record Hold(FaultProxy relay, Caller caller, Direction direction) {}
 
     /**
-     * @param random of delays
-     * @param hasTls whether members speak TLS: then nobody else sees who calls
+     * @param random the random source for delays
+     * @param hasTls whether members use TLS, in which case a proxy cannot identify callers
      */
     ProxyNetwork(ProgramCommand program, Random random, boolean hasTls) {
         this.program = program;
@@ -67,7 +67,7 @@ final class ProxyNetwork implements Network {
         return !hasTls;
     }
 
-    /** What one sends to another goes over connections that either of them has made. */
+    /** Blocks the direction at both proxies, because either member may have opened a connection. */
     @Override
     public void cut(MemberProcess from, MemberProcess to) {
         hold(relay(to), Caller.member(from.id()), Direction.TO_MEMBER);
@@ -84,7 +84,7 @@ final class ProxyNetwork implements Network {
         return true;
     }
 
-    /** What others send to the member comes late as well. */
+    /** Also delays the traffic that the member receives. */
     @Override
     public void slow(MemberProcess member, Duration delay, Duration jitter, int lossPercent) {
         FaultProxy relay = relay(member);
@@ -115,6 +115,6 @@ final class ProxyNetwork implements Network {
     }
 
     private FaultProxy relay(MemberProcess member) {
-        return Objects.requireNonNull(relays.get(member.number()), () -> "no relay before " + member);
+        return Objects.requireNonNull(relays.get(member.number()), () -> "no proxy for " + member);
     }
 }

@@ -4,7 +4,7 @@ import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
 
-/** A member is killed and its data deleted; a new one takes its place. */
+/** Fault: kills a member, deletes its data and replaces it with a new member. */
 final class Replacement implements Fault {
     private final Cluster cluster;
     private final FaultEnvironment surroundings;
@@ -28,6 +28,6 @@ final class Replacement implements Fault {
         lost.deleteData();
         MemberProcess replacement = cluster.replace(lost);
         surroundings.forget(lost);
-        return Harm.past("replaced %s, whose data was lost, by %s".formatted(Names.of(lost), Names.of(replacement)));
+        return Harm.past("deleted the data of member %s and replaced it with member %s".formatted(Names.of(lost), Names.of(replacement)));
     }
 }

@@ -11,17 +11,17 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What came of a run.
+ * The result of a chaos run.
  *
- * @param seed of the run
- * @param network what the members talked through
- * @param members at once
- * @param violations in one sentence each
- * @param tally of the calls
- * @param faults how often each was done
- * @param availability of the cluster while a majority was healthy
- * @param longestGap without an acknowledged write, whatever the reason
- * @param took the whole run
+ * @param seed the random seed
+ * @param network a description of the network used
+ * @param members the cluster size
+ * @param violations the violations found, one sentence each
+ * @param tally the number of calls by outcome
+ * @param faults how often each kind of fault was injected
+ * @param availability the cluster's availability while a majority was healthy
+ * @param longestGap the longest time without an acknowledged write, for any reason
+ * @param took the duration of the whole run
  */
 record Report(
         long seed,
@@ -34,7 +34,7 @@ record Report(
         Duration longestGap,
         Duration took) {
 
-    /** Calls by what came of them. */
+    /** The number of calls by outcome. */
     record Tally(long ok, long failed, long unknown) {
 
         static Tally of(Collection<? extends Call> calls) {
@@ -50,7 +50,7 @@ record Report(
         }
     }
 
-    /** Whether nothing was found. */
+    /** Whether no violation was found. */
     boolean ok() {
         return violations.isEmpty();
     }
@@ -100,7 +100,7 @@ record Report(
                         availability.seconds())));
         table.row(List.of("longest gap", TextTable.number(longestGap.toMillis()) + " ms"));
         table.row(List.of("took", String.format(Locale.ROOT, "%.1f s", took.toMillis() / 1000.0)));
-        table.row(List.of("as it has to be", ok() ? "yes" : "NO"));
+        table.row(List.of("passed", ok() ? "yes" : "NO"));
         return table.toString();
     }
 }

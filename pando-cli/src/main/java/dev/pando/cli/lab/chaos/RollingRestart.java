@@ -4,7 +4,7 @@ import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
 
-/** Each member in turn is closed in good order, and resumed: as for an upgrade. */
+/** Fault: gracefully shuts down and restarts each member in turn, as in an upgrade. */
 final class RollingRestart implements Fault {
     private final Cluster cluster;
 
@@ -23,10 +23,10 @@ final class RollingRestart implements Fault {
             member.close();
             int exitCode = member.awaitExit(Cluster.PATIENCE);
             if (exitCode != 0) {
-                throw member.failure("was closed and ended with exit code " + exitCode);
+                throw member.failure("was shut down but exited with code " + exitCode);
             }
             cluster.resume(member);
         }
-        return Harm.past("restarted all in turn");
+        return Harm.past("restarted all members in turn");
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** What some members send comes late, by less than an election timeout, and some of it is lost at first. */
+/** Fault: delays some members' traffic by less than an election timeout, and adds packet loss. */
 final class SlowNetwork implements Fault {
     private static final int MAX_DELAY_MS = 160;
     private static final int JITTER_PART = 4;
@@ -18,7 +18,7 @@ final class SlowNetwork implements Fault {
     private final Random random;
     private final int maxDelayMs;
 
-    /** @param electionTimeout of the members: delays to and fro together are less than half of it */
+    /** @param electionTimeout the members' election timeout; the round-trip delay is at most half of it, plus jitter */
     SlowNetwork(Network network, Victims victims, Random random, Duration electionTimeout) {
         this.network = network;
         this.victims = victims;
@@ -40,7 +40,7 @@ final class SlowNetwork implements Fault {
             network.slow(member, delay, delay.dividedBy(JITTER_PART), loss);
         }
         String what =
-                "slowed down %s by %,d ms, with a loss of %d %%".formatted(Names.of(slowed), delay.toMillis(), loss);
+                "delayed the traffic of %s by %,d ms, with %d %% packet loss".formatted(Names.of(slowed), delay.toMillis(), loss);
         return new Harm(what, Set.of(), network::heal);
     }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a run can do of what was asked for, and why not the rest. */
+/** Determines which of the requested faults this run supports, and why the others are skipped. */
 final class SupportedFaults {
     private final Cluster cluster;
     private final FaultEnvironment surroundings;
@@ -20,7 +20,7 @@ final class SupportedFaults {
     private final List<Fault> faults = new ArrayList<>();
     private final List<String> leftOut = new ArrayList<>();
 
-    /** @param electionTimeout of the members */
+    /** @param electionTimeout the members' election timeout */
     SupportedFaults(
             Set<FaultKind> wanted,
             Cluster cluster,
@@ -39,7 +39,7 @@ final class SupportedFaults {
         return List.copyOf(faults);
     }
 
-    /** Each with its reason, for people. */
+    /** The skipped faults, each with its reason. */
     List<String> leftOut() {
         return List.copyOf(leftOut);
     }
@@ -57,31 +57,31 @@ final class SupportedFaults {
                         kind,
                         network.canCut() ? network : null,
                         through -> new Partition(through, victims, random),
-                        "with TLS a relay does not see who calls");
+                        "the relay cannot identify callers over TLS");
             case SLOW ->
                 add(
                         kind,
                         network.canSlow() ? network : null,
                         through -> new SlowNetwork(through, victims, random, electionTimeout),
-                        "this machine has no tc netem");
+                        "requires tc netem");
             case FULL_DISK ->
                 add(
                         kind,
                         surroundings.disks(),
                         disks -> new FullDisk(disks, victims, electionTimeout.multipliedBy(10)),
-                        "only members in namespaces have disks of their own");
+                        "requires --network namespaces");
             case CLOCK_JUMP ->
                 add(
                         kind,
                         surroundings.clocks(),
                         clocks -> new ClockJump(clocks, victims, random),
-                        "it takes a C compiler, cc, and programs that load its libraries");
+                        "requires a C compiler (cc) and LD_PRELOAD support");
             case AUTHORITY ->
                 add(
                         kind,
                         surroundings.certificates(),
                         certificates -> new CaRotation(cluster, certificates),
-                        "there are no certificates without --tls");
+                        "requires --tls");
         }
     }
 

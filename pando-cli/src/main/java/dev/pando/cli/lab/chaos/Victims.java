@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Draws whom faults hit: leaders more often than chance would. */
+/** Picks the members that a fault affects, at random but biased toward the leader. */
 final class Victims {
     private static final int LEADER_PERCENT = 40;
 
@@ -20,7 +20,7 @@ final class Victims {
         this.random = random;
     }
 
-    /** All members, in a random order; the leader comes first now and then. */
+    /** All members in random order, with an increased chance that the leader is first. */
     List<MemberProcess> all() {
         List<MemberProcess> all = new ArrayList<>(cluster.members());
         Collections.shuffle(all, random);
@@ -34,7 +34,7 @@ final class Victims {
         return all().get(0);
     }
 
-    /** Mostly one, sometimes a majority, sometimes all. */
+    /** Usually one member, sometimes a majority, sometimes all. */
     List<MemberProcess> some() {
         List<MemberProcess> all = all();
         int choice = random.nextInt(10);

@@ -5,33 +5,36 @@ import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
 import java.util.List;
 
-/** What clients do during a run, and how what they were answered is judged. For the run's thread; each client runs on another. */
+/**
+ * Defines what clients do during a run and how their results are checked. Its methods are called by the run's thread;
+ * each client runs on its own thread.
+ */
 interface Workload {
-    /** Which one a run has: a log belongs either to machines or to those who append to it. */
+    /** A run has one workload, because a log is used either by state machines or for raw appends. */
     enum Kind {
         MAP,
         LOG
     }
 
-    /** What clients do, for people. */
+    /** Describes what the clients do, for the progress log. */
     String label();
 
-    /** These options, with what a member needs to take part. */
+    /** Returns the options with the workload's state machines, if any, registered. */
     RaftOptions register(RaftOptions options);
 
-    /** The client of number 0, whose member is its own: makes a call or two each time that it is run. */
+    /** Creates client 0, which uses the in-process replica. Each run of the result makes one or two calls. */
     Runnable client(Member replica);
 
-    /** The same for a client that is no member; its number is 1 or more. */
+    /** Creates a remote client, numbered from 1. */
     Runnable client(int number, PandoClient connection);
 
     /**
-     * Reads all that one member has, when clients have ended and nothing is in its way any more.
+     * Reads all data through one member, after the clients have stopped and all faults are healed.
      *
-     * @param number of a client that has made no call yet
+     * @param number a client number that has not been used yet
      */
     void readThrough(String member, int number, PandoClient connection) throws InterruptedException;
 
-    /** What no correct cluster would have done, in one sentence each. */
+    /** Checks the history and returns the violations, one sentence each. */
     List<String> violations() throws InterruptedException;
 }

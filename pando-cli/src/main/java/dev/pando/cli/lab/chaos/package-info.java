@@ -1,9 +1,9 @@
 /**
- * {@code pando chaos}: a cluster of real processes, faults one after the other, clients of the ready map or of the log all the while, and a
- * checker that looks at what these were answered. {@link dev.pando.cli.chaos.ChaosRun} has the whole of it;
- * {@link dev.pando.cli.chaos.Nemesis} decides what happens when, each {@link dev.pando.cli.chaos.Fault} does it, where a
- * {@link dev.pando.cli.chaos.Network} is needed through that; a {@link dev.pando.cli.chaos.Workload} asks, and
- * judges. See {@code docs/chaos.md}.
+ * {@code pando chaos}: injects faults into a cluster of real processes while clients use a replicated map or the log,
+ * then checks their history. {@link dev.pando.cli.lab.chaos.ChaosRun} coordinates the run,
+ * {@link dev.pando.cli.lab.chaos.Nemesis} schedules each {@link dev.pando.cli.lab.chaos.Fault}, a
+ * {@link dev.pando.cli.lab.chaos.Network} implements the network faults, and a {@link dev.pando.cli.lab.chaos.Workload}
+ * issues and checks the calls. See {@code docs/internals/testing.md}.
  */
 @NullMarked
 package dev.pando.cli.lab.chaos;

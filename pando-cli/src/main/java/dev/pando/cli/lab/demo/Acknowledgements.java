@@ -11,8 +11,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the senders have had acknowledged, together. The senders report, the demo waits. Times are of
- * {@link System#nanoTime}, given by the caller.
+ * Tracks the acknowledged appends of all senders. Senders report here and the demo thread waits for progress.
+ * Thread-safe. Callers supply times from {@link System#nanoTime}.
  */
 final class Acknowledgements {
     private final ReentrantLock lock = new ReentrantLock();
@@ -23,19 +23,19 @@ final class Acknowledgements {
     private long count;
     private long lastIndex;
     private @Nullable Throwable failure;
-    /** An acknowledgement of what was submitted from here on is waited for; none is while false. */
+    /** True once {@link #mark} has asked to watch for the acknowledgement of an append submitted after that time. */
     private boolean marked;
 
     private long markNs;
     private boolean answered;
     private long answeredNs;
 
-    /** @param progress is told the count with each acknowledgement */
+    /** @param progress receives the total count after each acknowledgement */
     Acknowledgements(LongConsumer progress) {
         this.progress = progress;
     }
 
-    /** Something is about to be sent: its acknowledgement, or the sender's failure, is due from now on. */
+    /** Records that an append is about to be sent. An acknowledgement or a sender failure is now expected. */
     void submitted(long nowNs) {
         lock.lock();
         try {
@@ -62,7 +62,7 @@ final class Acknowledgements {
         }
     }
 
-    /** A sender can't go on: whoever waits gets the reason. */
+    /** Records that a sender cannot continue. Waiting threads fail with this reason. */
     void failed(Throwable reason) {
         lock.lock();
         try {
@@ -84,7 +84,7 @@ final class Acknowledgements {
         }
     }
 
-    /** The highest index of what was acknowledged; 0 before the first. */
+    /** The highest acknowledged log index, or 0 before the first acknowledgement. */
     long lastIndex() {
         lock.lock();
         try {
@@ -94,7 +94,7 @@ final class Acknowledgements {
         }
     }
 
-    /** The longest time without any acknowledgement while one was due. */
+    /** The longest time during which appends were pending and none was acknowledged. */
     Duration longestGap() {
         lock.lock();
         try {
@@ -104,7 +104,7 @@ final class Acknowledgements {
         }
     }
 
-    /** From now on, the first acknowledgement of something submitted at or after this time is looked out for. */
+    /** Starts watching for the first acknowledgement of an append submitted at or after this time. */
     void mark(long nowNs) {
         lock.lock();
         try {
@@ -117,9 +117,9 @@ final class Acknowledgements {
     }
 
     /**
-     * When that first acknowledgement came.
+     * Waits for the acknowledgement that {@link #mark} watches for, and returns its time.
      *
-     * @throws CommandException if none came within the limit, or a sender failed
+     * @throws CommandException on timeout, or if a sender failed
      */
     long awaitFirstSinceMark(Duration limit) throws InterruptedException {
         lock.lock();
@@ -139,10 +139,10 @@ final class Acknowledgements {
     }
 
     /**
-     * Waits until so many are acknowledged.
+     * Waits until {@code target} appends are acknowledged.
      *
-     * @param stall how long it may take from one to the next
-     * @throws CommandException if it takes longer, or a sender failed
+     * @param stall the maximum time between two acknowledgements
+     * @throws CommandException if that time is exceeded, or a sender failed
      */
     void awaitCount(long target, Duration stall) throws InterruptedException {
         lock.lock();
@@ -161,10 +161,10 @@ final class Acknowledgements {
     }
 
     /**
-     * Waits until something holds that acknowledgements bring about.
+     * Waits for a condition, which is rechecked after each acknowledgement.
      *
-     * @param what is waited for, as "until ..." goes on
-     * @throws CommandException if it doesn't within the limit, or a sender failed
+     * @param what describes the condition; completes "waiting until ..." in the error message
+     * @throws CommandException on timeout, or if a sender failed
      */
     void awaitUntil(String what, BooleanSupplier holds, Duration limit) throws InterruptedException {
         lock.lock();
@@ -173,7 +173,7 @@ final class Acknowledgements {
             while (!holds.getAsBoolean()) {
                 check();
                 if (leftNs <= 0) {
-                    throw new CommandException("waited %d s in vain until %s".formatted(limit.toSeconds(), what));
+                    throw new CommandException("timed out after %d s waiting until %s".formatted(limit.toSeconds(), what));
                 }
                 leftNs = changed.awaitNanos(leftNs);
             }
@@ -191,6 +191,6 @@ final class Acknowledgements {
 
     private CommandException stalled(Duration limit) {
         return new CommandException(
-                "no append was acknowledged for %d s, after %,d that were".formatted(limit.toSeconds(), count));
+                "no append was acknowledged for %d s (%,d acknowledged so far)".formatted(limit.toSeconds(), count));
     }
 }

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * The story: a cluster is grown and appended to by all members' senders at once; half-way its leader is killed, then
- * resumed; one more member joins, the leader leaves; at the end every log is read back. For one thread.
+ * The default demo scenario. Starts a cluster and appends through all members concurrently. Halfway through, it kills
+ * and restarts the leader, adds a member and makes the leader leave. Finally it verifies every log. Not thread-safe.
  */
 final class Demo {
     private static final Duration STALL = Duration.ofSeconds(60);
@@ -34,11 +34,11 @@ final class Demo {
     private final long beforeLeave;
 
     /**
-     * How the demo goes.
+     * Settings of the default scenario.
      *
-     * @param members that the cluster is grown to
-     * @param killFor how long members are killed at random before the half is reached; zero for not at all
-     * @param seed of what is random
+     * @param members the initial cluster size
+     * @param killFor how long to kill random members before killing the leader; zero to skip this phase
+     * @param seed the random seed
      */
     record Settings(int members, Duration killFor, long seed) {}
 
@@ -51,22 +51,22 @@ final class Demo {
         long lines = input.lines();
         half = (lines + 1) / 2;
         beforeKill = Math.max(half, lines * 8 / 10);
-        // A sender whose only member leaves has nobody to go on with.
+        // With one member, finish appending before it leaves: its sender knows no other member.
         beforeLeave = settings.members() == 1 ? lines : Math.min(lines, Math.max(beforeKill + 1, lines * 9 / 10));
     }
 
     Report run() throws IOException, InterruptedException {
-        narrator.say("growing a cluster of %,d, each member a process", settings.members());
+        narrator.say("starting a %,d-member cluster, one process per member", settings.members());
         cluster.grow(settings.members());
         cluster.members().forEach(member -> narrator.say("  %s", member));
-        narrator.say("appending %,d lines (%,d bytes) through all members at once", input.lines(), input.bytes());
+        narrator.say("appending %,d lines (%,d bytes) through all members concurrently", input.lines(), input.bytes());
         Gate gate = new Gate(settings.killFor().isZero() ? beforeKill : 0);
         try (Progress progress = Progress.of(environment, "append", Math.max(1, input.lines()), " lines", 1);
                 Senders senders = new Senders(input, clients(), gate, progress::stepTo)) {
             Events events = appendThroughEvents(senders, gate);
             progress.end();
             narrator.say(
-                    "all lines are acknowledged; reading %,d logs back",
+                    "all lines acknowledged; reading back %,d logs to verify them",
                     cluster.members().size());
             Verification.Findings findings = new ReadBack(cluster, environment, STALL).verify(input, senders);
             return new Report(
@@ -90,7 +90,7 @@ final class Demo {
         return clients;
     }
 
-    /** Returns when all lines are acknowledged. */
+    /** Kills, adds and removes members while the senders append. Returns when all lines are acknowledged. */
     private Events appendThroughEvents(Senders senders, Gate gate) throws IOException, InterruptedException {
         Acknowledgements acknowledgements = senders.acknowledgements();
         long sendingNs = System.nanoTime();
@@ -111,7 +111,7 @@ final class Demo {
         return new Events(failover, join, leave, appendsPerSecond);
     }
 
-    /** What was measured while lines were appended; see {@link Report}. */
+    /** Measurements taken while appending; see {@link Report}. */
     private record Events(Duration failover, Duration join, Duration leave, long appendsPerSecond) {}
 
     private void killAtRandom(Gate gate) throws IOException, InterruptedException {
@@ -121,13 +121,13 @@ final class Demo {
         narrator.say("killing members at random for %,d s", settings.killFor().toSeconds());
         RandomKills kills = new RandomKills(
                 cluster, new Random(settings.seed()), elapsed -> gate.openTo((long) (elapsed * beforeKill)));
-        narrator.say("%,d times a member was killed and resumed", kills.run(settings.killFor()));
+        narrator.say("killed and restarted a member %,d times", kills.run(settings.killFor()));
     }
 
     /**
-     * Kills the leader and has it resumed. What is measured begins before the signal is sent, and ends with the
-     * acknowledgement of something that was submitted when the process was gone. Where no line is left for that, it
-     * ends with the first entry of a later term, which is the new leader's own.
+     * Kills and restarts the leader, and returns the failover time. The measurement starts before the signal is sent
+     * and ends when an append submitted after the process died is acknowledged. If no line is left to append, it ends
+     * with the first entry of a later term, which the new leader appends itself.
      */
     private Duration killLeader(Senders senders, Gate gate) throws IOException, InterruptedException {
         Cluster.Leader leader = cluster.leader();
@@ -144,10 +144,10 @@ final class Demo {
                 ? senders.acknowledgements().awaitFirstSinceMark(STALL)
                 : firstEntryAfter(leader.term());
         Duration failover = Duration.ofNanos(answeredNs - killedNs);
-        narrator.say("killed the leader, %s, with SIGKILL: work went on %,d ms later", member, failover.toMillis());
+        narrator.say("killed the leader, %s, with SIGKILL: appends resumed after %,d ms", member, failover.toMillis());
         if (failsOver) {
             cluster.resume(member);
-            narrator.say("resumed it");
+            narrator.say("restarted the killed member");
         }
         return failover;
     }
@@ -164,7 +164,7 @@ final class Demo {
                 entry = entries.poll(STALL);
             }
             if (entry.isEmpty()) {
-                throw new CommandException("no leader has committed anything for " + STALL.toSeconds() + " s");
+                throw new CommandException("no new leader committed an entry within " + STALL.toSeconds() + " s");
             }
             return System.nanoTime();
         }
@@ -174,15 +174,15 @@ final class Demo {
         long joiningNs = System.nanoTime();
         MemberProcess joined = cluster.join();
         Duration took = Duration.ofNanos(System.nanoTime() - joiningNs);
-        narrator.say("%s joined within %,d ms, its start included", joined, took.toMillis());
+        narrator.say("%s joined in %,d ms, including process startup", joined, took.toMillis());
         return took;
     }
 
-    /** The hardest to let go: it has to commit its own removal, and hand leadership over. */
+    /** Removes the leader, the hardest case: it must commit its own removal and transfer leadership. */
     private Duration letLeaderLeave() throws InterruptedException {
         MemberProcess leader = cluster.leader().member();
         Duration took = cluster.leave(leader);
-        narrator.say("the leader, %s, left within %,d ms", leader, took.toMillis());
+        narrator.say("the leader, %s, left in %,d ms", leader, took.toMillis());
         return took;
     }
 }

@@ -28,22 +28,22 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Shows that it works, for real: grows a cluster, each member a process with a data directory of its own;"
-                    + " appends the lines of a file through all members at once; half-way kills the leader with SIGKILL"
-                    + " and resumes it; has one more member join and the leader leave; then reads every member's log"
-                    + " back and compares it with the file and with the others.",
-            "It ends with 0 only if no line is missing, invented, repeated or out of order, and all logs are identical.",
-            "With --json the last line of standard output is one object: entries (lines of the input), missing, invented,"
-                    + " repeated, outOfOrder, logsIdentical, failoverMs (from the SIGKILL to the first acknowledgement of"
-                    + " an append that was submitted after it), joinMs (its process's start included), leaveMs,"
-                    + " appendsPerSecond (before the SIGKILL), seconds, ok.",
-            "With another --scenario than default, lines are appended at a steady rate as long as it takes, those of the file"
-                    + " again and again, and something else happens to the members, in rounds; in the end the same is"
-                    + " compared. Its object has more: scenario, rounds, seed, kills, closes, joins (replacements too),"
-                    + " leaves, undone (what was begun and given up), failoverMaxMs, joinMaxMs, leaveMaxMs, longestGapMs"
-                    + " (without any acknowledgement while one was due). entries are the lines that were appended;"
-                    + " failoverMs, joinMs and leaveMs are medians, null for what it does not do; appendsPerSecond is of"
-                    + " all of it."
+            "Runs a local cluster through a leader crash and membership changes, then verifies its logs.",
+            "Starts one process per member and appends lines through all members. Halfway through, it kills the"
+                    + " leader with SIGKILL and restarts it, adds a member, and makes the leader leave. It then"
+                    + " compares every member's log with the input and with the other logs. Other scenarios append"
+                    + " at a steady rate, repeating the input, until their last round ends.",
+            "Exits with 0 only if all logs are identical and no line is missing, invented (never sent), repeated or"
+                    + " out of order.",
+            "With --json, the last line of standard output is an object with: entries (lines appended), missing,"
+                    + " invented, repeated, outOfOrder, logsIdentical, failoverMs (from the SIGKILL until a later"
+                    + " append is acknowledged), joinMs (including process startup), leaveMs, appendsPerSecond"
+                    + " (before the SIGKILL), seconds, ok.",
+            "Other scenarios add: scenario, rounds, seed, kills, closes, joins (including replacements), leaves,"
+                    + " undone (abandoned joins and leaves), failoverMaxMs, joinMaxMs, leaveMaxMs, longestGapMs"
+                    + " (longest time with appends pending and none acknowledged). Their failoverMs, joinMs and"
+                    + " leaveMs are medians, or null if the event never occurs, and appendsPerSecond covers the"
+                    + " whole run."
         })
 public final class DemoCommand implements Callable<Integer> {
     private static final String STANDARD_INPUT = "-";
@@ -62,39 +62,39 @@ public final class DemoCommand implements Callable<Integer> {
             defaultValue = "default",
             converter = Scenario.Converter.class,
             description = {
-                "What happens to the members. Default: default, as above. Others:",
-                "grow-shrink: six join one member at once, and leave, leaders too, until one is left.",
-                "rolling-restart: each in turn is killed with SIGKILL, or closed, and resumed.",
-                "replace: one is killed, its data deleted, and a new one takes its place, at its address or another.",
-                "one-two-one: a second joins and either leaves; one of the two is killed meanwhile, at a step that is"
-                        + " drawn, and what it had begun goes on or is given up."
+                "Scenario to run. Default: default, described above. Others:",
+                "grow-shrink: six members join a one-member cluster at once, then members leave until one remains.",
+                "rolling-restart: each member in turn is killed or shut down gracefully, then restarted.",
+                "replace: a member is killed, loses its data and is replaced, at the same or a new address.",
+                "one-two-one: a second member joins and one of the two leaves. One is killed at a random step, and"
+                        + " the interrupted change is completed or abandoned."
             })
     private Scenario scenario = Scenario.DEFAULT;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "How often the scenario is done. Default: grow-shrink and rolling-restart 3, replace 4,"
-                    + " one-two-one 50.")
+            description = "Number of rounds. Default: 3 for grow-shrink and rolling-restart, 4 for replace, 50 for"
+                    + " one-two-one.")
     private @Nullable Integer rounds;
 
     @Option(
             names = "--input",
             paramLabel = "FILE",
-            description = "The file whose lines are appended; - is standard input. Default: lines that the demo makes.")
+            description = "File whose lines are appended, or - for standard input. Default: generated lines.")
     private @Nullable String file;
 
     @Option(
             names = "--lines",
             paramLabel = "N",
             defaultValue = "100000",
-            description = "How many lines it makes where it has no --input. Default: 100000.")
+            description = "Number of lines to generate when there is no --input. Default: 100000.")
     private long lines;
 
     @Option(
             names = "--members",
             paramLabel = "N",
-            description = "How many members there are at the most, up to 9. Default: 3; grow-shrink 7; one-two-one 2.")
+            description = "Cluster size, up to 9. Default: 3, or 7 for grow-shrink and 2 for one-two-one.")
     private @Nullable Integer members;
 
     @Option(
@@ -102,21 +102,20 @@ public final class DemoCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "0s",
             converter = DurationConverter.class,
-            description = "First kill members at random with SIGKILL, and resume them, for this long, such as 5m; the"
-                    + " lines are spread over it.")
+            description = "First kill and restart random members for this long, such as 5m, while appending lines.")
     private Duration killFor = Duration.ZERO;
 
     @Option(
             names = "--seed",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Of the lines that it makes, and of whom it kills and when. Default: 1.")
+            description = "Random seed for the generated lines and the kills. Default: 1.")
     private long seed;
 
-    @Option(names = "--json", description = "Print the result as a JSON object, as the last line.")
+    @Option(names = "--json", description = "Print the result as a JSON object on the last line.")
     private boolean json;
 
-    @Option(names = "--keep", description = "Keep the members' folders, and say where they are.")
+    @Option(names = "--keep", description = "Keep the members' directories and print their location.")
     private boolean keep;
 
     @Mixin
@@ -134,11 +133,11 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkUsage();
-        tuning.options(); // refuses what can't work before anything is started
+        tuning.options(); // rejects invalid options before any process is started
         try (Workspace workspace = new Workspace("demo")) {
             if (keep) {
                 workspace.keep();
-                environment.err().println("the members' folders are in " + workspace.folder());
+                environment.err().println("the members' directories are in " + workspace.folder());
             }
             return run(workspace, input(workspace)).code();
         }
@@ -146,20 +145,20 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void checkUsage() {
         if (!scenario.canHave(members())) {
-            throw misused("--members is %s with --scenario %s, not %d"
+            throw misused("--members must be %s with --scenario %s, not %d"
                     .formatted(scenario.memberRange(), scenario.label(), members()));
         }
         if (lines < 0) {
-            throw misused("--lines is 0 or more, not " + lines);
+            throw misused("--lines must be 0 or more, not " + lines);
         }
         if (scenario == Scenario.DEFAULT && rounds != null) {
-            throw misused("--rounds is for another --scenario than default");
+            throw misused("--rounds requires a --scenario other than default");
         }
         if (rounds() < 1 || rounds() > MAX_ROUNDS) {
-            throw misused("--rounds is 1 to " + MAX_ROUNDS + ", not " + rounds());
+            throw misused("--rounds must be 1 to " + MAX_ROUNDS + ", not " + rounds());
         }
         if (scenario != Scenario.DEFAULT && !killFor.isZero()) {
-            throw misused("--kill-for is for --scenario default alone");
+            throw misused("--kill-for works only with --scenario default");
         }
     }
 
@@ -173,7 +172,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private ExitCode run(Workspace workspace, Input input) throws IOException, InterruptedException {
         if (scenario != Scenario.DEFAULT && input.lines() == 0) {
-            throw new CommandException("the input has no lines; a scenario needs one or more to append");
+            throw new CommandException("the input is empty; this scenario needs at least one line to append");
         }
         Cluster cluster = new Cluster(
                 workspace.folder(), PlacementStrategy.onLoopback(program), tuning.asArguments(), environment.library());
@@ -181,7 +180,7 @@ public final class DemoCommand implements Callable<Integer> {
         if (!report.ok()) {
             workspace.keep();
             environment.err().println("pando demo: " + report.trouble());
-            environment.err().println("the members' folders are kept in " + workspace.folder());
+            environment.err().println("the members' directories are kept in " + workspace.folder());
         }
         environment.out().print(json ? Json.line(report.json()) + System.lineSeparator() : report.text());
         environment.out().flush();
@@ -213,7 +212,7 @@ public final class DemoCommand implements Callable<Integer> {
             }
             Path path = Path.of(file);
             if (Files.isDirectory(path)) {
-                throw new CommandException(file + " is a directory; give a file, or - for standard input");
+                throw new CommandException(file + " is a directory; specify a file, or - for standard input");
             }
             if (Files.isRegularFile(path) || !Files.exists(path)) {
                 return Input.of(path, maxEntryBytes);
@@ -221,7 +220,7 @@ public final class DemoCommand implements Callable<Integer> {
             return Input.spool(Files.newInputStream(path), own, maxEntryBytes);
         } catch (LineTooLongException e) {
             throw new CommandException(
-                    ExitCode.FAILED, e.getMessage() + "; raise the bound with --max-entry, up to 64MiB", e);
+                    ExitCode.FAILED, e.getMessage() + "; raise the limit with --max-entry, up to 64MiB", e);
         }
     }
 

@@ -1,12 +1,12 @@
 package dev.pando.cli.lab.demo;
 
 /**
- * How a log differs from what was appended.
+ * Counts the differences between a log and the lines that were appended.
  *
  * @param missing lines that are not in the log
- * @param invented entries that nobody appended
- * @param repeated entries that are in the log once more than they were appended
- * @param outOfOrder entries that stand behind one of the same sender that was appended after them
+ * @param invented entries that no sender appended
+ * @param repeated duplicates: entries that occur more often than they were appended
+ * @param outOfOrder entries that follow an entry which the same sender appended later
  */
 public record Difference(long missing, long invented, long repeated, long outOfOrder) {
     public static final Difference NONE = new Difference(0, 0, 0, 0);
@@ -19,7 +19,7 @@ public record Difference(long missing, long invented, long repeated, long outOfO
                 outOfOrder + other.outOfOrder);
     }
 
-    /** The larger of each: of two logs of the same input, how bad the worst is. */
+    /** Returns the maximum of each count, to summarize several logs of the same input. */
     public Difference worst(Difference other) {
         return new Difference(
                 Math.max(missing, other.missing),

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Says exactly how one sender's entries differ from its lines. Holds a digest of each, so it is for when the
- * comparison by streaming has found that they differ at all.
+ * Computes exactly how one sender's log entries differ from its input lines. Keeps a digest of every line in memory, so
+ * it is used only after the streaming comparison has found a mismatch.
  *
- * <p>Equal lines can't be told apart: the first of them in the log is taken for the first in the input, and so on.
+ * <p>Equal lines are indistinguishable, so the nth occurrence in the log is matched with the nth in the input.
  */
 final class DifferenceFinder {
     private static final int DIGEST_BYTES = 16;
@@ -22,13 +22,13 @@ final class DifferenceFinder {
     private final List<String> observed = new ArrayList<>();
     private long expectedCount;
 
-    /** The sender's next line. All of them come before {@link #find}. */
+    /** Adds the sender's next input line. Add all lines before calling {@link #find}. */
     void expected(byte[] line) {
         unmatched.computeIfAbsent(digest(line), key -> new ArrayDeque<>()).add(expectedCount);
         expectedCount++;
     }
 
-    /** The sender's next entry in the log. */
+    /** Adds the sender's next log entry. */
     void observed(byte[] payload) {
         observed.add(digest(payload));
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** A second member joins the seed, and one of the two is killed meanwhile, unless that is planned for later. */
+/** Joins a second member to the seed member, and kills one of the two if the kill is planned for the join. */
 final class DisturbedJoin {
     private final ScenarioDriver operator;
     private final Cluster cluster;
@@ -29,7 +29,7 @@ final class DisturbedJoin {
         this.kill = kill;
     }
 
-    /** Who has joined in the end. */
+    /** Runs the join and returns the member that finally joined. */
     MemberProcess run() throws IOException, InterruptedException {
         long startNs = System.nanoTime();
         MemberProcess joiner = cluster.beginToJoin();
@@ -57,7 +57,7 @@ final class DisturbedJoin {
         joiner.awaitUp(operator.limit());
     }
 
-    /** The joiner doesn't come back; another one joins. */
+    /** Kills the joiner, abandons its join and adds another member instead. */
     private MemberProcess giveUp(MemberProcess joiner) throws IOException, InterruptedException {
         awaitKill(joiner);
         operator.kill(joiner);
@@ -66,13 +66,13 @@ final class DisturbedJoin {
         MemberProcess other = cluster.beginToJoin();
         operator.awaitService();
         other.awaitUp(operator.limit());
-        removeIfLetIn(joiner); // its request may have been under way when it was killed
+        removeIfLetIn(joiner); // its join request may have been in flight when it was killed
         joiner.deleteData();
         operator.tally().undone();
         return other;
     }
 
-    /** Waits for the moment to kill somebody. */
+    /** Waits until the planned time of the kill. */
     private void awaitKill(MemberProcess joiner) throws InterruptedException {
         awaitStep(joiner);
         Thread.sleep(kill.delayMs());
@@ -83,34 +83,37 @@ final class DisturbedJoin {
             case LET_IN, VOTER -> {
                 try (PandoClient client = cluster.connect(List.of(seed.address()))) {
                     Await.until(
-                            () -> "%s: %s, by %s".formatted(kill.step(), joiner, seed),
+                            () -> "%s (joiner: %s, seed: %s)".formatted(kill.step(), joiner, seed),
                             operator.limit(),
                             () -> isThere(joiner, client));
                 }
             }
             case JOINED -> joiner.awaitUp(operator.limit());
             default -> {
-                // begun already
+                // the process is already launched
             }
         }
     }
 
     private boolean isThere(MemberProcess joiner, PandoClient client) {
         if (!joiner.isRunning()) {
-            throw joiner.failure("ended while it joined");
+            throw joiner.failure("exited while joining");
         }
         return find(joiner, client)
                 .filter(member -> kill.step() == PlannedKill.Step.LET_IN || ScenarioDriver.isVoter(member))
                 .isPresent();
     }
 
-    /** Its data stays until that is done: it may have become a voter, and then it has to come back first. */
+    /**
+     * Removes the joiner if it was added. Its data must be kept until then: if it became a voter, it has to be
+     * restarted before the removal can commit.
+     */
     private void removeIfLetIn(MemberProcess joiner) throws IOException, InterruptedException {
         try (PandoClient client = cluster.connect(List.of(seed.address()))) {
             Optional<MemberStatus> found = find(joiner, client);
             if (found.isPresent()) {
                 remove(joiner, client, client.removeAsync(found.get().id()));
-                operator.narrator().say("%s, which had been let in, is removed", joiner);
+                operator.narrator().say("removed %s, which had already been added to the cluster", joiner);
             }
         }
     }
@@ -118,16 +121,16 @@ final class DisturbedJoin {
     private void remove(MemberProcess joiner, PandoClient client, CompletableFuture<Void> removal)
             throws IOException, InterruptedException {
         Await.until(
-                () -> joiner + ", which was killed while it joined, is removed or a voter",
+                () -> joiner + ", which was killed while joining, is removed or becomes a voter",
                 operator.limit(),
                 () -> removal.isDone()
                         || find(joiner, client).filter(ScenarioDriver::isVoter).isPresent());
         if (!removal.isDone()) {
-            // Of two voters neither decides anything alone.
+            // With two voters, neither can commit alone.
             cluster.goOnJoining(joiner);
             Await.until(() -> joiner + ", a voter, is removed", operator.limit(), removal::isDone);
             if (joiner.awaitExit(operator.limit()) < 0) {
-                throw joiner.failure("was removed, and did not end");
+                throw joiner.failure("was removed but did not exit");
             }
         }
         try {
@@ -135,11 +138,11 @@ final class DisturbedJoin {
         } catch (CompletionException e) {
             ErrorReport failure = ErrorReport.of(e);
             throw new CommandException(
-                    failure.exitCode(), "%s was not removed: %s".formatted(joiner, failure.message()), e);
+                    failure.exitCode(), "could not remove %s: %s".formatted(joiner, failure.message()), e);
         }
     }
 
-    /** The joiner in the roster; by its address, since nobody has said yet which id it has. */
+    /** Finds the joiner in the membership by its address, because it has not reported its id yet. */
     private static Optional<MemberStatus> find(MemberProcess joiner, PandoClient client) {
         try {
             return client.status().members().stream()

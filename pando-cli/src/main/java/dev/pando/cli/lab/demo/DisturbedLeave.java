@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** One of two members leaves, and one of the two is killed meanwhile and resumed. */
+/** Makes one of two members leave, and kills and restarts one of the two during the leave. */
 final class DisturbedLeave {
-    /** Longer than a client tries. */
+    /** Longer than a client keeps retrying. */
     private static final Duration LEAVE_LIMIT = Duration.ofSeconds(100);
 
     private final ScenarioDriver operator;
@@ -70,7 +70,7 @@ final class DisturbedLeave {
             throws IOException, InterruptedException {
         if (kill.step() == PlannedKill.Step.REMOVED) {
             Await.until(
-                    () -> leaver + " is out of the roster",
+                    () -> leaver + " is removed from the membership",
                     operator.limit(),
                     () -> leaving.isDone() || !isThere(observer));
         }
@@ -80,7 +80,7 @@ final class DisturbedLeave {
             client.close();
         }
         if (victim == leaver) {
-            cluster.relaunch(leaver); // it may have left already, and then it ends at once
+            cluster.relaunch(leaver); // if it has already left, it exits immediately
         } else {
             operator.resume(stayer);
         }
@@ -92,14 +92,14 @@ final class DisturbedLeave {
         } catch (CompletionException e) {
             ErrorReport failure = ErrorReport.of(e);
             throw new CommandException(
-                    failure.exitCode(), "%s did not leave: %s".formatted(leaver, failure.message()), e);
+                    failure.exitCode(), "%s failed to leave: %s".formatted(leaver, failure.message()), e);
         }
     }
 
-    /** Nobody asks it to leave any more. Whether it has left or not, it has in the end. */
+    /** Finishes an abandoned leave: requests it again unless the first request took effect. */
     private void leaveAfterAll(PandoClient observer) throws InterruptedException {
         AtomicBoolean wasStillThere = new AtomicBoolean();
-        Await.until(() -> leaver + " has left after all", LEAVE_LIMIT, () -> {
+        Await.until(() -> leaver + " has left on a second attempt", LEAVE_LIMIT, () -> {
             if (!isThere(observer)) {
                 return true;
             }
@@ -107,17 +107,17 @@ final class DisturbedLeave {
                 client.leave();
                 wasStillThere.set(true);
             } catch (RaftException e) {
-                // it may be about to start, or to end; the roster tells
+                // The member may be starting or exiting. The next membership check decides.
             }
             return false;
         });
         if (wasStillThere.get()) {
             operator.tally().undone();
         }
-        operator.narrator().say("%s %s", leaver, wasStillThere.get() ? "had not left, and left now" : "had left");
+        operator.narrator().say("%s %s", leaver, wasStillThere.get() ? "left on a second attempt" : "had already left");
     }
 
-    /** Whether the leaver belongs to the cluster, or may yet. */
+    /** Whether the leaver is still a member, or its removal is not known to be committed. */
     private boolean isThere(PandoClient observer) {
         try {
             Status status = observer.status();
@@ -132,14 +132,14 @@ final class DisturbedLeave {
     private void awaitEnd() throws InterruptedException {
         int exitCode = leaver.awaitExit(operator.limit());
         if (exitCode < 0) {
-            throw leaver.failure("left, and did not end");
+            throw leaver.failure("left but did not exit");
         }
         if (exitCode != ExitCode.OK.code() && exitCode != ExitCode.REMOVED.code() && !wasToldByItsData()) {
-            throw leaver.failure("left, and ended with exit code " + exitCode);
+            throw leaver.failure("left but exited with code " + exitCode);
         }
     }
 
-    /** Killed after it had written down that it has left, it can't be resumed. */
+    /** Whether the restart was rejected because the member had persisted its removal before it was killed. */
     private boolean wasToldByItsData() {
         return leaver.lastWords().contains("was removed from its cluster, or left it");
     }

@@ -9,13 +9,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A log that can be read from its beginning, more than once. */
+/** A log that can be read from the beginning more than once. */
 interface EntrySource {
 
-    /** Every entry up to an index, in order; waits until the log has them. */
+    /** Reads all entries up to {@code lastIndex} in order, waiting until the log has them. */
     void read(long lastIndex, Consumer<Entry> consumer);
 
-    /** The log of one member, as that member itself has it. */
+    /** Returns one member's own copy of the log. */
     static EntrySource of(PandoFacade library, String address, Duration patience) {
         return (lastIndex, consumer) -> {
             try (PandoClient client = library.connect(List.of(address), patience);
@@ -23,10 +23,10 @@ interface EntrySource {
                 for (long index = 1; index <= lastIndex; index++) {
                     long expected = index;
                     Entry entry = entries.poll(patience)
-                            .orElseThrow(() -> new CommandException("the member at %s had no entry %,d after %d s"
+                            .orElseThrow(() -> new CommandException("the member at %s did not return entry %,d within %d s"
                                     .formatted(address, expected, patience.toSeconds())));
                     if (entry.index() != expected) {
-                        throw new CommandException("the member at %s gave entry %,d where %,d was due"
+                        throw new CommandException("the member at %s returned entry %,d instead of entry %,d"
                                 .formatted(address, entry.index(), expected));
                     }
                     consumer.accept(entry);

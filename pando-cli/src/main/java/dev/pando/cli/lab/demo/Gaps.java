@@ -3,12 +3,12 @@ package dev.pando.cli.lab.demo;
 import java.time.Duration;
 
 /**
- * The longest time in which nobody was answered although somebody waited for an answer. Times are of
- * {@link System#nanoTime}. For one thread at a time.
+ * Tracks the longest time during which requests were pending and none was answered. Times come from
+ * {@link System#nanoTime}. Not thread-safe.
  */
 final class Gaps {
     private long waiting;
-    /** The last answer, or when somebody began to wait after that; valid while somebody waits. */
+    /** Time of the last response, or of the first request after an idle period. Valid while requests are pending. */
     private long sinceNs;
 
     private long longestNs;

@@ -1,13 +1,13 @@
 package dev.pando.cli.lab.demo;
 
 /**
- * Up to which line the senders may go: what follows is kept for after the next event of the demo, so that there is
- * something to append however small the input is. Only opens wider.
+ * Limits how far into the input the senders may go. The remaining lines are held back until the next demo step, so that
+ * even a small input leaves something to append. The limit only increases.
  */
 final class Gate implements Throttle {
     private long limit;
 
-    /** @param limit lines before this one, counted from 0, may pass */
+    /** @param limit the number of lines that may pass initially */
     Gate(long limit) {
         this.limit = limit;
     }

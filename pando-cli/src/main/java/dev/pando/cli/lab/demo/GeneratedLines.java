@@ -9,15 +9,15 @@ import java.nio.file.Path;
 import java.util.Random;
 
 /**
- * The input of a demo that was given none. Most lines are short, some are empty, a few have several KiB; all that are
- * not empty begin with their number, so that a person who looks at a log sees what is missing.
+ * Generates the demo input when there is no {@code --input}. Most lines are short, some are empty and a few are several
+ * KiB long. Non-empty lines start with their number, so that gaps are easy to see in a log.
  */
 final class GeneratedLines {
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzäöüß日本語0123456789      ";
 
     private GeneratedLines() {}
 
-    /** Writes as many lines as asked for; the same ones for the same seed. */
+    /** Writes {@code count} lines. The same seed gives the same lines. */
     static void write(Path file, long count, long seed) throws IOException {
         Random random = new Random(seed);
         StringBuilder line = new StringBuilder();

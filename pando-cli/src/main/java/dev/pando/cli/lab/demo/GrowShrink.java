@@ -4,12 +4,15 @@ import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
 import java.util.List;
 
-/** From one member to several, which join at once, and back to one: the leader leaves, a follower, the leader, ... */
+/**
+ * The grow-shrink scenario: several members join a one-member cluster at once, then the leader and a follower leave
+ * alternately until one member remains.
+ */
 final class GrowShrink implements Rounds {
     private final ScenarioDriver operator;
     private final int most;
 
-    /** @param most members there are at the most */
+    /** @param most the maximum cluster size */
     GrowShrink(ScenarioDriver operator, int most) {
         this.operator = operator;
         this.most = most;

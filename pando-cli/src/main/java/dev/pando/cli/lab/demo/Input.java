@@ -8,20 +8,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The lines to append: a file that is read as often as needed and never held. Line {@code i}, from 0, is appended by
- * sender {@code i mod senders}.
+ * The lines to append, streamed from a file whenever needed and never held in memory. Line {@code i}, counted from 0,
+ * is appended by sender {@code i mod senders}.
  *
- * @param file its bytes, any
- * @param lines how many are appended: as many as it has, unless they are {@link #repeated}
- * @param bytes how many its lines have, newlines not counted
- * @param maxLineBytes none is longer
+ * @param file the input file, which may contain any bytes
+ * @param lines the number of lines to append: the file's line count, unless it is {@link #repeated}
+ * @param bytes the total size of the file's lines, excluding newlines
+ * @param maxLineBytes the maximum length of a line
  */
 public record Input(Path file, long lines, long bytes, int maxLineBytes) {
 
     /**
      * Counts the lines of a file.
      *
-     * @throws LineTooLongException if one is longer than an entry may be
+     * @throws LineTooLongException if a line exceeds the maximum entry size
      */
     public static Input of(Path file, int maxLineBytes) throws IOException {
         long count = 0;
@@ -35,13 +35,13 @@ public record Input(Path file, long lines, long bytes, int maxLineBytes) {
         return new Input(file, count, bytes, maxLineBytes);
     }
 
-    /** Keeps what can be read only once, so that it can be compared later. */
+    /** Copies a stream to a file, so that it can be read again for verification. */
     public static Input spool(InputStream in, Path file, int maxLineBytes) throws IOException {
         Files.copy(in, file);
         return of(file, maxLineBytes);
     }
 
-    /** So many lines: those of the file, from the beginning again as often as it takes. */
+    /** Returns an input of {@code total} lines that repeats the file as often as needed. */
     public Input repeated(long total) {
         return new Input(file, total, bytes, maxLineBytes);
     }
@@ -51,7 +51,7 @@ public record Input(Path file, long lines, long bytes, int maxLineBytes) {
         return new SenderLines(new LineReader(new RepeatedFile(file), maxLineBytes), sender, senders, lines);
     }
 
-    /** How many lines one sender has. */
+    /** The number of lines that one sender appends. */
     public long countOf(int sender, int senders) {
         return (lines + senders - 1 - sender) / senders;
     }

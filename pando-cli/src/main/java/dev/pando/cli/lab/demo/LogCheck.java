@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's log, held against the input as it goes by: nothing is kept but a digest. Says whether each sender's
- * entries are its lines; {@link DifferenceFinder} says how they differ. For one thread.
+ * Compares one member's log with the input in a streaming pass, keeping only a digest. Reports which senders' entries
+ * differ from their lines; {@link DifferenceFinder} then computes how. Not thread-safe.
  */
 final class LogCheck implements Consumer<Entry>, AutoCloseable {
     private final Map<Long, Integer> senderOfSession;
@@ -25,7 +25,7 @@ final class LogCheck implements Consumer<Entry>, AutoCloseable {
     private long entries;
     private long strangers;
 
-    /** @param senderOfSession whose entries those of a session are */
+    /** @param senderOfSession maps each client session to its sender */
     LogCheck(Input input, int senders, Map<Long, Integer> senderOfSession) throws IOException {
         this.senderOfSession = senderOfSession;
         for (int sender = 0; sender < senders; sender++) {
@@ -48,7 +48,7 @@ final class LogCheck implements Consumer<Entry>, AutoCloseable {
         }
     }
 
-    /** When the whole log has gone by. */
+    /** Returns the result. Call this after the last entry. */
     Result finish() {
         for (int sender = 0; sender < shares.size(); sender++) {
             if (nextLine(sender) != null) {
@@ -74,12 +74,12 @@ final class LogCheck implements Consumer<Entry>, AutoCloseable {
     }
 
     /**
-     * What a log turned out to be.
+     * The result of checking one log.
      *
-     * @param entries of all kinds
-     * @param digest over their encoded bytes: equal for equal sequences
-     * @param strangers payloads of sessions that are no sender's
-     * @param differing senders whose entries are not just their lines, in order
+     * @param entries the number of entries of all kinds
+     * @param digest the digest of the encoded entries; equal for equal logs
+     * @param strangers the number of data entries whose session belongs to no sender
+     * @param differing the senders whose entries are not exactly their lines, in order
      */
     record Result(long entries, String digest, long strangers, Set<Integer> differing) {}
 }

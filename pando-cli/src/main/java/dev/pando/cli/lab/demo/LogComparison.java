@@ -6,16 +6,16 @@ import java.security.MessageDigest;
 import java.util.List;
 import java.util.function.Function;
 
-/** Compares members' logs with each other while lines are appended: nothing is kept of them but a digest. */
+/** Compares members' logs by digest while appends continue. */
 final class LogComparison {
     private LogComparison() {}
 
     /**
-     * Compares all of them with the first.
+     * Compares each member's log with the first member's.
      *
-     * @param lastIndex up to where; entries behind it may still come
-     * @param logs gives a member's
-     * @throws CommandException if two are not the same sequence of encoded entries
+     * @param lastIndex the last index to compare; later entries may still be arriving
+     * @param logs returns a member's log
+     * @throws CommandException if two logs are not the same sequence of encoded entries
      */
     static void check(List<MemberProcess> members, long lastIndex, Function<MemberProcess, EntrySource> logs) {
         MemberProcess first = members.get(0);

@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.util.function.Supplier;
 
 /**
- * From one member to two and back to one, again and again; each time the joiner or the seed is killed at some step of it,
- * and started again. Where they are two nothing is committed without either.
+ * The one-two-one scenario: each round grows the cluster from one member to two and shrinks it back, and kills and
+ * restarts the joiner or the seed member at some step. With two voters, every commit needs both.
  */
 final class OneTwoOne implements Rounds {
     private final ScenarioDriver operator;
     private final Supplier<PlannedKill> kills;
 
-    /** @param kills gives that of the next round */
+    /** @param kills supplies the kill for each round */
     OneTwoOne(ScenarioDriver operator, Supplier<PlannedKill> kills) {
         this.operator = operator;
         this.kills = kills;
@@ -26,7 +26,7 @@ final class OneTwoOne implements Rounds {
         MemberProcess joiner = new DisturbedJoin(operator, seed, kill).run();
         operator.awaitAllVoters();
         operator.compareLogs();
-        // A client that did not hear of the joiner would be left alone when the seed leaves.
+        // A client that has not learned of the joiner would have no member to connect to once the seed leaves.
         operator.awaitSenders();
         if (kill.step().isOfJoin()) {
             operator.leave(kill.seedLeaves() ? seed : joiner);

@@ -3,28 +3,28 @@ package dev.pando.cli.lab.demo;
 import java.util.Random;
 
 /**
- * Who is killed, and when, while a cluster goes from one member to two and back.
+ * Specifies which member is killed, and when, in one round of the one-two-one scenario.
  *
- * @param step of the joining or the leaving
- * @param delayMs after that step
- * @param isOfSeed whether the seed is killed, and not the joiner
- * @param isGivenUp whether what the victim had begun is undone, where it had begun something; otherwise it goes on
- * @param seedLeaves whether the seed leaves, and not the joiner
+ * @param step the step of the join or leave that triggers the kill
+ * @param delayMs the delay between that step and the kill
+ * @param isOfSeed true to kill the seed member, false to kill the joiner
+ * @param isGivenUp whether the victim's own join or leave, if it has one in progress, is abandoned or continued
+ * @param seedLeaves true if the seed member leaves, false if the joiner does
  */
 record PlannedKill(Step step, int delayMs, boolean isOfSeed, boolean isGivenUp, boolean seedLeaves) {
 
-    /** When. */
+    /** The steps of a join or leave that can trigger the kill. */
     enum Step {
         LAUNCHED("the joiner's process was launched", true, 1500),
-        LET_IN("the joiner was let in", true, 50),
+        LET_IN("the joiner was added to the cluster", true, 50),
         VOTER("the joiner became a voter", true, 50),
-        JOINED("the joiner said that it runs", true, 50),
-        ASKED("it was asked to leave", false, 50),
-        REMOVED("it was out of the roster", false, 50);
+        JOINED("the joiner reported that it is up", true, 50),
+        ASKED("the leave was requested", false, 50),
+        REMOVED("the leaving member was removed", false, 50);
 
         private final String text;
         private final boolean isOfJoin;
-        /** How long it takes, or somewhat longer, until the next step. */
+        /** Roughly the time until the next step, or a little more. */
         private final int maxDelayMs;
 
         Step(String text, boolean isOfJoin, int maxDelayMs) {
@@ -37,7 +37,7 @@ record PlannedKill(Step step, int delayMs, boolean isOfSeed, boolean isGivenUp, 
             return isOfJoin;
         }
 
-        /** What has just happened then. */
+        /** Describes the event that has just happened at this step. */
         @Override
         public String toString() {
             return text;
@@ -54,12 +54,12 @@ record PlannedKill(Step step, int delayMs, boolean isOfSeed, boolean isGivenUp, 
                 random.nextBoolean());
     }
 
-    /** Whether a join that the victim has begun is given up. */
+    /** Whether the victim's join is abandoned. */
     boolean givesUpJoin() {
         return isGivenUp && step.isOfJoin && !isOfSeed && step != Step.JOINED;
     }
 
-    /** Whether the victim is asked to leave once more, since whoever asked before has forgotten it. */
+    /** Whether the victim's leave request is abandoned, so that it must be asked to leave again. */
     boolean givesUpLeave() {
         return isGivenUp && !step.isOfJoin && isOfSeed == seedLeaves;
     }
@@ -72,6 +72,6 @@ record PlannedKill(Step step, int delayMs, boolean isOfSeed, boolean isGivenUp, 
                         isOfSeed ? "seed" : "joiner",
                         delayMs,
                         step,
-                        givesUpJoin() || givesUpLeave() ? ", and what it had begun is given up" : "");
+                        givesUpJoin() || givesUpLeave() ? ", and its membership change is abandoned" : "");
     }
 }

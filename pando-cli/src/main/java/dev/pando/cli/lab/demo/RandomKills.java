@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.function.DoubleConsumer;
 
 /**
- * Kills members at random with SIGKILL, and resumes them: mostly one, sometimes a majority, sometimes all at once,
- * sometimes one that has just begun to come up.
+ * Kills random members with SIGKILL and restarts them: usually one, sometimes a majority or all. Sometimes kills a
+ * member again while it is starting.
  */
 final class RandomKills {
     private static final int MAX_CALM_MS = 3_000;
@@ -26,14 +26,14 @@ final class RandomKills {
     private Duration duration = Duration.ZERO;
     private int kills;
 
-    /** @param elapsed is told again and again which part of the time is over, from 0 to 1 */
+    /** @param elapsed repeatedly receives the elapsed fraction of the time, from 0 to 1 */
     RandomKills(Cluster cluster, Random random, DoubleConsumer elapsed) {
         this.cluster = cluster;
         this.random = random;
         this.elapsed = elapsed;
     }
 
-    /** Goes on for a time; all members are up again when it returns how many it has killed. */
+    /** Runs for the given time and returns the number of kills. All members are up again on return. */
     int run(Duration time) throws IOException, InterruptedException {
         duration = time;
         startNs = System.nanoTime();

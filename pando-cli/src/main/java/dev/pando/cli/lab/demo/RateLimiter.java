@@ -4,19 +4,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Lets lines pass at a steady rate until it is ended. What was due while the senders were held up elsewhere passes at
- * once afterwards.
+ * Admits lines at a steady rate until {@link #end} is called. Lines that became due while the senders were blocked
+ * elsewhere are admitted immediately afterwards.
  */
 final class RateLimiter implements Throttle {
     private final double nsPerLine;
     private final LongSupplier clockNs;
     private final long startNs;
-    /** How many have passed: all before this one have, or will. */
+    /** One past the highest admitted line. All earlier lines have been admitted, or will be. */
     private long passed;
 
     private boolean ended;
 
-    /** @param clockNs as {@link System#nanoTime}; the first line is due now */
+    /** @param clockNs a clock like {@link System#nanoTime}; the first line is due immediately */
     RateLimiter(int linesPerSecond, LongSupplier clockNs) {
         this.nsPerLine = 1e9 / linesPerSecond;
         this.clockNs = clockNs;
@@ -36,7 +36,7 @@ final class RateLimiter implements Throttle {
         return line < passed;
     }
 
-    /** Lets no more lines pass but those that others have overtaken; gives their number back, those included. */
+    /** Stops admitting lines, except those that precede an admitted line. Returns the total, including those. */
     synchronized long end() {
         ended = true;
         notifyAll();

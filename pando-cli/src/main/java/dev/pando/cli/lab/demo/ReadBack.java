@@ -14,20 +14,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Reads the logs of all members, when all lines are acknowledged, and holds them against what was sent. */
+/** Reads all members' logs after the last acknowledgement and compares them with what was sent. */
 final class ReadBack {
     private final Cluster cluster;
     private final CliContext environment;
     private final Duration patience;
 
-    /** @param patience how long a member may take to give an entry */
+    /** @param patience how long to wait for a member to return an entry */
     ReadBack(Cluster cluster, CliContext environment, Duration patience) {
         this.cluster = cluster;
         this.environment = environment;
         this.patience = patience;
     }
 
-    /** @param input what was sent, all of it */
+    /** @param input all lines that were sent */
     Verification.Findings verify(Input input, Senders senders) throws InterruptedException {
         MemberProcess leader = cluster.leader().member();
         long lastIndex = senders.acknowledgements().lastIndex();
@@ -45,7 +45,7 @@ final class ReadBack {
         }
     }
 
-    /** A sender's session is that of the entry where its first line was acknowledged. */
+    /** Finds each sender's session by reading the entry at which its first line was acknowledged. */
     private Map<Long, Integer> sessions(List<OptionalLong> firstIndexes, MemberProcess leader) {
         Map<Long, Integer> senderOfSession = new HashMap<>();
         try (PandoClient client = cluster.connect(List.of(leader.address()))) {
@@ -63,7 +63,7 @@ final class ReadBack {
         try (Listener entries = client.tail(index, true)) {
             return entries.poll(patience)
                     .orElseThrow(() ->
-                            new CommandException("entry %,d, which was acknowledged, can't be read".formatted(index)))
+                            new CommandException("cannot read entry %,d, although it was acknowledged".formatted(index)))
                     .session();
         }
     }

@@ -6,13 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file's lines over and over, without end; an empty file's end at once. Its last line ends with a newline here, even if
- * it has none. For one thread.
+ * A stream that repeats a file endlessly, or ends immediately if the file is empty. Adds a newline after the last line
+ * if the file has none. Not thread-safe.
  */
 final class RepeatedFile extends InputStream {
     private final Path file;
     private InputStream in;
-    /** Whether nothing was read since the file was opened last. */
+    /** True if nothing has been read since the file was last opened. */
     private boolean isUnread = true;
 
     private byte last = '\n';

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A member is killed and its data deleted, and a new one takes its place: the leader, the leader, a follower, a follower,
- * ...; at its address, at another, ...
+ * The replace scenario: each round kills a member, deletes its data and replaces it. The victim is the leader for two
+ * rounds, then a follower for two. The replacement alternates between the same address and a new one.
  */
 final class Replacements implements Rounds {
     private final ScenarioDriver operator;
@@ -32,7 +32,7 @@ final class Replacements implements Rounds {
         operator.awaitAllVoters();
         operator.narrator()
                 .say(
-                        "%s replaced it within %,d ms, its start included",
+                        "%s replaced it in %,d ms, including process startup",
                         replacement, replacement.startTook().toMillis());
         operator.compareLogs();
         operator.awaitSenders();

@@ -9,17 +9,17 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a demo found. Where a scenario did something several times its time is the median, where it never did it is null.
+ * The result of a demo. A duration is the median if the event happened several times, and null if it never did.
  *
- * @param entries lines that were appended: those of the input, which a scenario repeats
- * @param difference between the logs and the input
+ * @param entries the number of lines appended; scenarios repeat the input
+ * @param difference the differences between the logs and the input
  * @param logsIdentical whether all members have the same sequence of encoded entries
- * @param failover from the SIGKILL to the first acknowledgement of an append that was submitted after it
- * @param join from the launch of the joining member's process until it was a voter
- * @param leave from the request until the member had left
- * @param appendsPerSecond acknowledged in the half before the SIGKILL; in a scenario all along
- * @param took the whole demo
- * @param scenario what the scenario adds; null where it is the demo's own story
+ * @param failover time from the SIGKILL to the first acknowledgement of an append submitted after it
+ * @param join time from launching the joining member's process until it was a voter
+ * @param leave time from the leave request until the member had left
+ * @param appendsPerSecond the rate before the SIGKILL in the default scenario, otherwise over the whole run
+ * @param took the duration of the whole demo
+ * @param scenario additional scenario metrics; null for the default scenario
  */
 record Report(
         long entries,
@@ -36,7 +36,7 @@ record Report(
         return difference.equals(Difference.NONE) && logsIdentical;
     }
 
-    /** What is off, for a person, where it is not {@link #ok}. */
+    /** Describes the failure when the result is not {@link #ok}. */
     String trouble() {
         return "%,d entries are missing, %,d out of order, %,d repeated, %,d were never sent; the members' logs %s"
                 .formatted(
@@ -44,7 +44,7 @@ record Report(
                         difference.outOfOrder(),
                         difference.repeated(),
                         difference.invented(),
-                        logsIdentical ? "are alike" : "differ from each other");
+                        logsIdentical ? "are identical" : "differ from each other");
     }
 
     ObjectNode json() {
@@ -74,10 +74,10 @@ record Report(
         table.row(List.of("repeated", TextTable.number(difference.repeated())));
         table.row(List.of("out of order", TextTable.number(difference.outOfOrder())));
         table.row(List.of("logs identical", logsIdentical ? "yes" : "NO"));
-        table.row(List.of("fail-over", ms(failover)));
+        table.row(List.of("failover", ms(failover)));
         table.row(List.of("join", ms(join)));
         table.row(List.of("leave", ms(leave)));
-        table.row(List.of("appends", TextTable.number(appendsPerSecond) + " a second"));
+        table.row(List.of("appends", TextTable.number(appendsPerSecond) + " per second"));
         if (scenario != null) {
             scenario.addTo(table);
         }
@@ -90,7 +90,7 @@ record Report(
         return time == null ? "-" : TextTable.number(time.toMillis()) + " ms";
     }
 
-    /** Null where there is none: as a number that would be mistaken for one. */
+    /** Writes a missing duration as JSON null, because any number would be mistaken for a measurement. */
     static void putMs(ObjectNode node, String key, @Nullable Duration time) {
         if (time == null) {
             node.putNull(key);

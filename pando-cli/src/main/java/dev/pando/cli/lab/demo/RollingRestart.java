@@ -3,7 +3,10 @@ package dev.pando.cli.lab.demo;
 import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
 
-/** Each member in turn ends and is resumed when the others go on without it: killed, closed, killed, ... */
+/**
+ * The rolling-restart scenario: stops each member in turn, alternating between SIGKILL and graceful shutdown, and
+ * restarts it once the others are serving without it.
+ */
 final class RollingRestart implements Rounds {
     private final ScenarioDriver operator;
     private boolean isKillNext = true;
@@ -21,7 +24,7 @@ final class RollingRestart implements Rounds {
                 operator.awaitService();
             } else {
                 operator.close(member);
-                operator.narrator().say("%s closed", member);
+                operator.narrator().say("%s shut down gracefully", member);
             }
             isKillNext = !isKillNext;
             operator.awaitSenders();

@@ -2,14 +2,14 @@ package dev.pando.cli.lab.demo;
 
 import java.io.IOException;
 
-/** What happens in a scenario, again and again. */
+/** The repeated part of a scenario. */
 interface Rounds {
 
     /**
-     * One round; the next begins with as many members as this one.
+     * Runs one round, which ends with as many members as it started with.
      *
-     * @param number from 1
-     * @throws dev.pando.cli.CommandException if something did not come about that should have
+     * @param number the round number, from 1
+     * @throws dev.pando.cli.CommandException if an expected event did not happen
      */
     void run(int number) throws IOException, InterruptedException;
 }

@@ -5,9 +5,9 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** What can happen to the members in a demo. */
+/** The demo scenarios, with their default and allowed sizes. */
 enum Scenario {
-    /** The demo's own story. */
+    /** The scenario that {@link Demo} runs. */
     DEFAULT("default", 3, 1, 9, 1),
     GROW_SHRINK("grow-shrink", 7, 2, 9, 3),
     ROLLING_RESTART("rolling-restart", 3, 3, 9, 3),
@@ -28,27 +28,27 @@ enum Scenario {
         this.rounds = rounds;
     }
 
-    /** As it is written on the command line. */
+    /** The name on the command line. */
     String label() {
         return label;
     }
 
-    /** How many members there are at the most, unless something else is asked for. */
+    /** The default for {@code --members}. */
     int members() {
         return members;
     }
 
-    /** Whether it makes sense with so many at the most. */
+    /** Whether the scenario supports this value of {@code --members}. */
     boolean canHave(int count) {
         return count >= leastMembers && count <= mostMembers;
     }
 
-    /** With how many it does, for people. */
+    /** The supported values of {@code --members}, for error messages. */
     String memberRange() {
         return leastMembers == mostMembers ? String.valueOf(mostMembers) : leastMembers + " to " + mostMembers;
     }
 
-    /** How often it is done, unless something else is asked for. */
+    /** The default for {@code --rounds}. */
     int rounds() {
         return rounds;
     }
@@ -57,7 +57,7 @@ enum Scenario {
         return Arrays.stream(values()).map(Scenario::label).collect(Collectors.joining(", "));
     }
 
-    /** Reads what is written on the command line. */
+    /** Parses {@code --scenario}. */
     static final class Converter implements ITypeConverter<Scenario> {
         @Override
         public Scenario convert(String text) {
@@ -65,7 +65,7 @@ enum Scenario {
                     .filter(scenario -> scenario.label.equals(text))
                     .findFirst()
                     .orElseThrow(
-                            () -> new TypeConversionException("'" + text + "' is no scenario; there are " + labels()));
+                            () -> new TypeConversionException("unknown scenario '" + text + "'; expected one of: " + labels()));
         }
     }
 }

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Does to the members what happens to them in a scenario, while lines are appended: waits until each thing is done, times
- * it, counts it and tells it. For one thread.
+ * Performs scenario steps on the cluster while lines are appended. Waits for each step to finish, then records and logs
+ * it. Not thread-safe.
  */
 final class ScenarioDriver {
     private final Cluster cluster;
@@ -27,7 +27,7 @@ final class ScenarioDriver {
     private final Duration limit;
     private long killedNs;
 
-    /** @param limit how long anything may take that comes about by itself */
+    /** @param limit the timeout for each wait */
     ScenarioDriver(
             Cluster cluster,
             Senders senders,
@@ -59,23 +59,23 @@ final class ScenarioDriver {
         return narrator;
     }
 
-    /** So many join, all at once. */
+    /** Adds {@code count} members concurrently. */
     void join(int count) throws IOException, InterruptedException {
         List<MemberProcess> joined = cluster.join(count);
         joined.forEach(member -> tally.joined(member.startTook()));
         Times times = new Times(joined.stream().map(MemberProcess::startTook).toList());
-        narrator.say("%,d joined, the last of them within %s, its start included", count, Report.ms(times.longest()));
+        narrator.say("%,d joined; the slowest took %s, including process startup", count, Report.ms(times.longest()));
     }
 
-    /** The member is asked to leave, and ends; its data is deleted, since nobody can use it any more. */
+    /** Makes the member leave, waits for it to exit and deletes its data, which is no longer usable. */
     void leave(MemberProcess member) throws IOException, InterruptedException {
         Duration took = cluster.leave(member);
         tally.left(took);
         member.deleteData();
-        narrator.say("%s left within %,d ms", member, took.toMillis());
+        narrator.say("%s left in %,d ms", member, took.toMillis());
     }
 
-    /** SIGKILL, unless it has just ended by itself; what is appended from now on is what {@link #awaitService} waits for. */
+    /** Kills the member with SIGKILL unless it has just exited. {@link #awaitService} waits for a later append. */
     void kill(MemberProcess member) throws InterruptedException {
         killedNs = System.nanoTime();
         if (member.isRunning()) {
@@ -85,20 +85,20 @@ final class ScenarioDriver {
         senders.acknowledgements().mark(System.nanoTime());
     }
 
-    /** Waits until something is acknowledged that was submitted after the last kill. */
+    /** Waits until an append submitted after the last kill is acknowledged. */
     void awaitService() throws InterruptedException {
         long answeredNs = senders.acknowledgements().awaitFirstSinceMark(limit);
         Duration took = Duration.ofNanos(answeredNs - killedNs);
         tally.failedOver(took);
-        narrator.say("work went on %,d ms after the kill", took.toMillis());
+        narrator.say("appends resumed %,d ms after the kill", took.toMillis());
     }
 
-    /** Closes a member in good order; its process has ended when this returns. */
+    /** Shuts a member down gracefully and waits for its process to exit. */
     void close(MemberProcess member) throws InterruptedException {
         member.close();
         int exitCode = member.awaitExit(limit);
         if (exitCode != 0) {
-            throw member.failure(exitCode < 0 ? "did not close within " + limit.toSeconds() + " s" : "closed badly");
+            throw member.failure(exitCode < 0 ? "did not shut down within " + limit.toSeconds() + " s" : "failed during shutdown");
         }
         tally.closed();
     }
@@ -107,34 +107,37 @@ final class ScenarioDriver {
         cluster.resume(member);
     }
 
-    /** A new member takes the place of one that was killed. */
+    /** Replaces a killed member with a new one. */
     MemberProcess replace(MemberProcess lost, boolean sameAddress) throws IOException, InterruptedException {
         MemberProcess member = cluster.replace(lost, sameAddress);
         tally.joined(member.startTook());
         return member;
     }
 
-    /** Waits until those who run are all of the members, all of them voters, and have what is committed now. */
+    /**
+     * Waits until the membership is exactly the running processes, and all are voters with every entry committed so
+     * far.
+     */
     void awaitAllVoters() throws InterruptedException {
         Set<String> expected = cluster.members().stream().map(MemberProcess::id).collect(Collectors.toSet());
-        long committed = Await.value(() -> "a leader says who belongs to the cluster", limit, cluster::status)
+        long committed = Await.value(() -> "a leader reports the membership", limit, cluster::status)
                 .commitIndex();
         Seen seen = new Seen();
         Await.until(
-                () -> "the leader finds just %s, each of them a voter with the first %,d entries; it finds %s"
+                () -> "the members are exactly %s, all voters with the first %,d entries; the leader reports %s"
                         .formatted(cluster.members(), committed, seen),
                 limit,
                 () -> seen.update(cluster.status()) && seen.areVoters(expected, committed));
     }
 
-    /** Compares the members' logs, up to what is committed now. */
+    /** Compares the members' logs up to the current commit index. */
     void compareLogs() throws InterruptedException {
-        long committed = Await.value(() -> "a leader says what is committed", limit, cluster::status)
+        long committed = Await.value(() -> "a leader reports its commit index", limit, cluster::status)
                 .commitIndex();
         LogComparison.check(cluster.members(), committed, member -> EntrySource.of(library, member.address(), limit));
     }
 
-    /** Waits until each sender is served by those who are members now. */
+    /** Waits until each sender is being served by the current members. */
     void awaitSenders() throws InterruptedException {
         senders.awaitEachAnswered(limit);
     }
@@ -143,7 +146,7 @@ final class ScenarioDriver {
         return member.role().equals("leader") || member.role().equals("voter");
     }
 
-    /** What the leader last said of the members. */
+    /** The membership that the leader last reported. */
     private static final class Seen {
         private List<MemberStatus> members = List.of();
 

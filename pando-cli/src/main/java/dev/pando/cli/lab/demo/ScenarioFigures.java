@@ -6,18 +6,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a report says of a scenario besides what it says of every demo.
+ * The metrics that a scenario adds to the demo {@link Report}.
  *
- * @param name of the scenario
- * @param rounds in which it went
- * @param seed of what was random
- * @param kills by SIGKILL
- * @param closes of members that were resumed later
- * @param undone joins that were given up half-way, and departures that had to be asked for again
- * @param failovers as {@link Report#failover}, of each kill
- * @param joins as {@link Report#join}, of each member that joined or took another's place
- * @param leaves as {@link Report#leave}, of each member that left
- * @param longestGap without any acknowledgement, while one was due
+ * @param name the scenario's name
+ * @param rounds the number of rounds
+ * @param seed the random seed
+ * @param kills the number of members killed with SIGKILL
+ * @param closes the number of graceful shutdowns followed by a restart
+ * @param undone the number of abandoned joins, plus leaves that had to be requested again
+ * @param failovers {@link Report#failover} for each kill
+ * @param joins {@link Report#join} for each member that joined or replaced another
+ * @param leaves {@link Report#leave} for each member that left
+ * @param longestGap the longest time during which appends were pending and none was acknowledged
  */
 record ScenarioFigures(
         String name,
@@ -55,7 +55,7 @@ record ScenarioFigures(
         table.row(List.of("joins", TextTable.number(joins.count())));
         table.row(List.of("leaves", TextTable.number(leaves.count())));
         table.row(List.of("undone", TextTable.number(undone)));
-        table.row(List.of("longest fail-over", Report.ms(failovers.longest())));
+        table.row(List.of("longest failover", Report.ms(failovers.longest())));
         table.row(List.of("longest join", Report.ms(joins.longest())));
         table.row(List.of("longest leave", Report.ms(leaves.longest())));
         table.row(List.of("longest gap", Report.ms(longestGap)));

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A scenario: lines are appended at a steady rate by several senders at once, as long as it goes on; at the end the logs of
- * those who are members then are read back. For one thread.
+ * Runs a non-default scenario. Several senders append at a steady rate until the last round ends, then the logs of the
+ * remaining members are verified. Not thread-safe.
  */
 final class ScenarioRun {
     private static final int SENDERS = 3;
-    /** Enough to notice gaps of some milliseconds, and little enough to leave time for processes to start. */
+    /** High enough to detect gaps of a few milliseconds, and low enough to leave CPU for starting processes. */
     private static final int LINES_PER_SECOND = 500;
 
     private final Input input;
@@ -29,21 +29,21 @@ final class ScenarioRun {
     private final CliContext environment;
     private final ProgressLog narrator;
     private final ScenarioStats tally = new ScenarioStats();
-    /** What goes on, for messages. */
+    /** The current stage, for error messages. */
     private String stage = "before its first round";
 
     /**
-     * How the scenario goes.
+     * Settings of a scenario run.
      *
-     * @param scenario which one
-     * @param members that there are at the most
-     * @param rounds how often it is done
-     * @param seed of what is random
-     * @param limit how long anything may take that comes about by itself
+     * @param scenario the scenario to run
+     * @param members the maximum cluster size
+     * @param rounds the number of rounds
+     * @param seed the random seed
+     * @param limit the timeout for each wait
      */
     record Settings(Scenario scenario, int members, int rounds, long seed, Duration limit) {}
 
-    /** @param input whose lines are appended, again and again */
+    /** @param input the lines to append, repeated as needed */
     ScenarioRun(Input input, Settings settings, Cluster cluster, CliContext environment) {
         this.input = input;
         this.settings = settings;
@@ -52,7 +52,7 @@ final class ScenarioRun {
         this.narrator = new ProgressLog(environment);
     }
 
-    /** @throws CommandException if something did not come about; whatever it was, it is a finding */
+    /** @throws CommandException if any step fails; every failure counts as a failed run, whatever its cause */
     Report run() throws IOException, InterruptedException {
         try {
             return runToItsEnd();
@@ -65,10 +65,10 @@ final class ScenarioRun {
 
     private Report runToItsEnd() throws IOException, InterruptedException {
         narrator.say(
-                "%s, %,d rounds, seed %d; each member is a process",
+                "%s, %,d rounds, seed %d; one process per member",
                 settings.scenario().label(), settings.rounds(), settings.seed());
         cluster.grow(membersAtFirst());
-        narrator.say("appending %,d lines a second through %d clients at once", LINES_PER_SECOND, SENDERS);
+        narrator.say("appending %,d lines per second through %d concurrent clients", LINES_PER_SECOND, SENDERS);
         RateLimiter pace = new RateLimiter(LINES_PER_SECOND, System::nanoTime);
         try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(), pace, count -> {})) {
             senders.start();
@@ -79,7 +79,7 @@ final class ScenarioRun {
             senders.acknowledgements().awaitCount(sent.lines(), settings.limit());
             double seconds = (System.nanoTime() - sendingNs) / 1e9;
             narrator.say(
-                    "all %,d lines are acknowledged; reading %,d logs back",
+                    "all %,d lines acknowledged; reading back %,d logs to verify them",
                     sent.lines(), cluster.members().size());
             Verification.Findings findings = new ReadBack(cluster, environment, settings.limit()).verify(sent, senders);
             return report(sent, findings, Math.round(sent.lines() / seconds), senders);
@@ -102,7 +102,7 @@ final class ScenarioRun {
                 Random random = new Random(settings.seed());
                 yield new OneTwoOne(operator, () -> PlannedKill.draw(random));
             }
-            case DEFAULT -> throw new IllegalArgumentException("The demo's own story has no rounds.");
+            case DEFAULT -> throw new IllegalArgumentException("The default scenario has no rounds.");
         };
     }
 
@@ -120,7 +120,7 @@ final class ScenarioRun {
             for (int number = 1; number <= settings.rounds(); number++) {
                 stage = "round " + number;
                 rounds.run(number);
-                narrator.say("round %,d of %,d is over", number, settings.rounds());
+                narrator.say("round %,d of %,d finished", number, settings.rounds());
                 progress.step();
             }
         }

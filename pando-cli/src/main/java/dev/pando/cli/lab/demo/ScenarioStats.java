@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Counts what was done to the members in a scenario, and how long it took. For one thread. */
+/** Counts and times the events of a scenario. Not thread-safe. */
 final class ScenarioStats {
     private final List<Duration> failovers = new ArrayList<>();
     private final List<Duration> joins = new ArrayList<>();
@@ -21,12 +21,12 @@ final class ScenarioStats {
         closes++;
     }
 
-    /** Appends went on so long after a member was killed. */
+    /** Records how long after a kill appends resumed. */
     void failedOver(Duration after) {
         failovers.add(after);
     }
 
-    /** A member joined, in the place of another or not. */
+    /** Records a join or a replacement. */
     void joined(Duration took) {
         joins.add(took);
     }
@@ -35,12 +35,12 @@ final class ScenarioStats {
         leaves.add(took);
     }
 
-    /** A member that had begun to join was given up, or one that had begun to leave stayed. */
+    /** Records an abandoned join, or a leave that did not take effect. */
     void undone() {
         undone++;
     }
 
-    /** All of it, with what is known elsewhere. */
+    /** Combines the recorded events with the given values. */
     ScenarioFigures figures(String scenario, int rounds, long seed, Duration longestGap) {
         return new ScenarioFigures(
                 scenario,

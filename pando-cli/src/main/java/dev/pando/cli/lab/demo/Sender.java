@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Appends its share of the input in order, through a client of its own and so in one session, without waiting for
- * each. Runs on a thread of its own.
+ * Appends its share of the input in order, without waiting for each acknowledgement. Has its own thread and its own
+ * client, so all its entries belong to one session.
  */
 final class Sender implements Runnable {
     private final SenderLines lines;
@@ -18,7 +18,7 @@ final class Sender implements Runnable {
     private final Acknowledgements acknowledgements;
     private final LongSupplier clockNs;
     private volatile long firstIndex;
-    /** When the line was submitted that was acknowledged last; valid once {@link #firstIndex} is. */
+    /** Submission time of the most recently acknowledged line. Valid once {@link #firstIndex} is set. */
     private volatile long answeredNs;
 
     Sender(
@@ -34,12 +34,12 @@ final class Sender implements Runnable {
         this.clockNs = clockNs;
     }
 
-    /** Where its first line stands; empty while that was not acknowledged, or if it has none. */
+    /** The log index of the sender's first line; empty until it is acknowledged, or if the sender has no lines. */
     OptionalLong firstIndex() {
         return firstIndex == 0 ? OptionalLong.empty() : OptionalLong.of(firstIndex);
     }
 
-    /** Whether a line was acknowledged that was submitted at this time or after it. */
+    /** Whether a line submitted at or after this time has been acknowledged. */
     boolean wasAnsweredSince(long timeNs) {
         return firstIndex != 0 && answeredNs - timeNs >= 0;
     }

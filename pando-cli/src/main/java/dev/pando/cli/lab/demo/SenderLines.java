@@ -4,14 +4,14 @@ import dev.pando.cli.support.LineReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The lines of one sender: every so many of the input's. For one thread. */
+/** Iterates over one sender's share of the input: every nth line. Not thread-safe. */
 public final class SenderLines implements AutoCloseable {
     private final LineReader lines;
     private final int sender;
     private final int senders;
     private final long limit;
 
-    /** @param limit lines of the input before this one count, from 0 */
+    /** @param limit the number of input lines to consider */
     SenderLines(LineReader lines, int sender, int senders, long limit) {
         this.lines = lines;
         this.sender = sender;
@@ -19,7 +19,7 @@ public final class SenderLines implements AutoCloseable {
         this.limit = limit;
     }
 
-    /** The next of this sender's lines; null at the end. */
+    /** Returns this sender's next line, or null at the end. */
     public byte @Nullable [] next() throws IOException {
         byte[] line = lines.next();
         while (line != null && index() < limit && index() % senders != sender) {
@@ -28,7 +28,7 @@ public final class SenderLines implements AutoCloseable {
         return index() < limit ? line : null;
     }
 
-    /** Where the line that {@link #next} gave last stands in the whole input, from 0. */
+    /** The position in the whole input, from 0, of the line that {@link #next} last returned. */
     public long index() {
         return lines.number() - 1;
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
-/** One sender for each client, all at once. Owns their threads and clients. */
+/** Runs one {@link Sender} per client concurrently. Owns their threads and clients. */
 final class Senders implements AutoCloseable {
     private final List<Sender> senders = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
@@ -16,8 +16,8 @@ final class Senders implements AutoCloseable {
     private final Acknowledgements acknowledgements;
 
     /**
-     * @param throttle says when each line may go
-     * @param progress is told how many lines are acknowledged
+     * @param throttle decides when each line may be sent
+     * @param progress receives the number of acknowledged lines
      */
     Senders(Input input, List<PandoClient> clients, Throttle throttle, LongConsumer progress) throws IOException {
         this.clients = List.copyOf(clients);
@@ -45,18 +45,18 @@ final class Senders implements AutoCloseable {
     }
 
     /**
-     * Waits until each of them was answered something that it submitted after this call: it has found its way to those
-     * who are members now.
+     * Waits until every sender has an acknowledgement for a line submitted after this call, which shows that it has
+     * reached the current members.
      */
     void awaitEachAnswered(Duration limit) throws InterruptedException {
         long nowNs = System.nanoTime();
         acknowledgements.awaitUntil(
-                "each sender is answered",
+                "every sender has received an acknowledgement",
                 () -> senders.stream().allMatch(sender -> sender.wasAnsweredSince(nowNs)),
                 limit);
     }
 
-    /** For each sender where its first line stands: by the session of that entry its others are known. */
+    /** The log index of each sender's first line. That entry's session identifies the sender's other entries. */
     List<OptionalLong> firstIndexes() {
         return senders.stream().map(Sender::firstIndex).toList();
     }

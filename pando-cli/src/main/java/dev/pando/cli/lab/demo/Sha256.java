@@ -4,7 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256, which every Java has. */
+/** SHA-256 helpers. Every JVM is required to support the algorithm. */
 final class Sha256 {
     private Sha256() {}
 
@@ -12,11 +12,11 @@ final class Sha256 {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("This Java has no SHA-256.", e);
+            throw new IllegalStateException("This JVM does not support SHA-256.", e);
         }
     }
 
-    /** The first bytes of a digest. */
+    /** Formats the first bytes of a digest as hexadecimal. */
     static String hex(byte[] digest, int bytes) {
         return HexFormat.of().formatHex(digest, 0, bytes);
     }

@@ -1,13 +1,13 @@
 package dev.pando.cli.lab.demo;
 
-/** Says when a line may be appended. Senders wait at it with each of their lines. */
+/** Decides when a line may be appended. Senders call it before each line. */
 interface Throttle {
 
     /**
-     * Waits until the line may pass.
+     * Waits until the line may be appended.
      *
-     * @param line counted from 0 in the whole input
-     * @return false if it never will, nor any line after it
+     * @param line the position in the whole input, from 0
+     * @return false if neither this line nor any later one will be admitted
      */
     boolean await(long line) throws InterruptedException;
 }

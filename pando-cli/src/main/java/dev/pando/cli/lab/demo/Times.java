@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long something took each time that it was done.
+ * The measured durations of a repeated event.
  *
- * @param all in whatever order
+ * @param all the durations, in any order
  */
 record Times(List<Duration> all) {
     Times {
@@ -18,12 +18,12 @@ record Times(List<Duration> all) {
         return all.size();
     }
 
-    /** The lower one where two are in the middle; null if it was never done. */
+    /** The median (the lower one for an even count), or null if there are no measurements. */
     @Nullable Duration median() {
         return all.isEmpty() ? null : all.get((all.size() - 1) / 2);
     }
 
-    /** Null if it was never done. */
+    /** The maximum, or null if there are no measurements. */
     @Nullable Duration longest() {
         return all.isEmpty() ? null : all.get(all.size() - 1);
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Holds the logs of all members against the input and against each other. */
+/** Compares all members' logs with the input and with each other. */
 final class Verification {
     private final Input input;
     private final int senders;
@@ -18,9 +18,9 @@ final class Verification {
     private final Runnable entryRead;
 
     /**
-     * @param senderOfSession whose entries those of a session are
-     * @param lastIndex up to where logs are compared
-     * @param entryRead is told of each entry of each log, by any thread
+     * @param senderOfSession maps each client session to its sender
+     * @param lastIndex the last index to compare
+     * @param entryRead called for each entry of each log, from any thread
      */
     Verification(Input input, int senders, Map<Long, Integer> senderOfSession, long lastIndex, Runnable entryRead) {
         this.input = input;
@@ -30,7 +30,7 @@ final class Verification {
         this.entryRead = entryRead;
     }
 
-    /** Reads the logs side by side, each once; a second time where it differs from the input. */
+    /** Reads the logs in parallel. A log is read again only if it differs from the input. */
     Findings verify(List<EntrySource> logs) {
         ExecutorService readers = Executors.newFixedThreadPool(Math.max(1, logs.size()));
         try {
@@ -90,12 +90,12 @@ final class Verification {
     }
 
     /**
-     * What was found.
+     * The result of the comparison.
      *
-     * @param difference the worst that any log differs from the input
+     * @param difference the largest differences between any log and the input
      * @param identical whether all logs are the same sequence of encoded entries
-     * @param entries of all kinds, in each
-     * @param digest over the encoded entries of the first log
+     * @param entries the number of entries of all kinds in each log
+     * @param digest the digest of the first log's encoded entries
      */
     record Findings(Difference difference, boolean identical, long entries, String digest) {
         Findings and(Findings other) {

@@ -1,8 +1,8 @@
 /**
- * {@code pando demo}, the main job: a cluster of real processes is grown, appended to, has its leader killed, gains
- * and loses a member, and is then held against what was appended. {@link dev.pando.cli.demo.Demo} is the story;
- * {@link dev.pando.cli.demo.ScenarioRun} tells others, of which each {@link dev.pando.cli.demo.Rounds} is one; the other
- * classes are their parts.
+ * {@code pando demo}: appends to a cluster of real processes while its leader is killed and members join and leave,
+ * then verifies the logs. {@link dev.pando.cli.lab.demo.Demo} runs the default scenario.
+ * {@link dev.pando.cli.lab.demo.ScenarioRun} runs the others, each of which implements
+ * {@link dev.pando.cli.lab.demo.Rounds}.
  */
 @NullMarked
 package dev.pando.cli.lab.demo;

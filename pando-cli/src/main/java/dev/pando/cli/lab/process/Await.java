@@ -5,34 +5,34 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Waits for what comes about by itself: looks again and again, and gives up with an error that names it. */
+/** Polls for a condition, and on timeout fails with an error that describes the condition. */
 public final class Await {
     private static final int POLL_MS = 10;
 
     private Await() {}
 
-    /** Looks once; empty while it is not there. */
+    /** One poll for a value; returns empty while the value is unavailable. */
     public interface Look<T> {
         Optional<T> look() throws InterruptedException;
     }
 
-    /** Looks once; false while it is not so. */
+    /** One poll of a condition. */
     public interface Condition {
         boolean holds() throws InterruptedException;
     }
 
     /**
-     * What is found at last.
+     * Polls until a value is available and returns it.
      *
-     * @param what is waited for, as "until ..." goes on; asked only when it did not come
-     * @throws CommandException if it does not come within the limit
+     * @param what completes "waiting until ..." in the error message; evaluated only on timeout
+     * @throws CommandException on timeout
      */
     public static <T> T value(Supplier<String> what, Duration limit, Look<T> look) throws InterruptedException {
         long startNs = System.nanoTime();
         Optional<T> found = look.look();
         while (found.isEmpty()) {
             if (System.nanoTime() - startNs > limit.toNanos()) {
-                throw new CommandException("waited %d s in vain until %s".formatted(limit.toSeconds(), what.get()));
+                throw new CommandException("timed out after %d s waiting until %s".formatted(limit.toSeconds(), what.get()));
             }
             Thread.sleep(POLL_MS);
             found = look.look();
@@ -40,7 +40,7 @@ public final class Await {
         return found.get();
     }
 
-    /** As {@link #value}, for what is so or is not. */
+    /** Like {@link #value}, for a boolean condition. */
     public static void until(Supplier<String> what, Duration limit, Condition condition) throws InterruptedException {
         value(what, limit, () -> condition.holds() ? Optional.of(true) : Optional.empty());
     }

@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a cluster, as processes. All of them end with {@link #close} or {@link #killNow}; the latter may be
- * called by any thread, everything else by one.
+ * A cluster whose members are child processes. {@link #close} and {@link #killNow} stop all of them. Any thread may
+ * call {@link #killNow}; all other methods must be called from a single thread.
  */
 public final class Cluster implements AutoCloseable {
-    /** How long a member may take to come up, to end, or to be made a voter. */
+    /** How long a member may take to start, to exit or to become a voter. */
     public static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
@@ -34,22 +34,22 @@ public final class Cluster implements AutoCloseable {
     private final List<String> tuning;
     private final PandoFacade library;
     private final @Nullable TlsOptions tls;
-    /** Those that belong to the cluster, running or not, oldest first. */
+    /** The cluster's members, running or not, oldest first. */
     private final List<MemberProcess> members = new CopyOnWriteArrayList<>();
 
     private int launched;
     private volatile boolean ending;
 
     /**
-     * @param folder for the members' folders
-     * @param sites where each of them runs
-     * @param tuning options that all members have
+     * @param folder the parent of the members' directories
+     * @param sites decides where each member runs
+     * @param tuning command-line options for all members
      */
     public Cluster(Path folder, PlacementStrategy sites, List<String> tuning, PandoFacade library) {
         this(folder, sites, tuning, library, null);
     }
 
-    /** @param tls of all clients; null for connections without. Members have theirs among their options */
+    /** @param tls the clients' TLS options, or null for plaintext; members get theirs on the command line */
     public Cluster(
             Path folder, PlacementStrategy sites, List<String> tuning, PandoFacade library, @Nullable TlsOptions tls) {
         this.folder = folder;
@@ -63,18 +63,18 @@ public final class Cluster implements AutoCloseable {
         return List.copyOf(members);
     }
 
-    /** Starts the first member and has the others join it, all at once. */
+    /** Starts the first member, then joins the others concurrently. */
     public void grow(int count) throws IOException, InterruptedException {
         launch("start", List.of()).awaitUp(PATIENCE);
         join(count - 1);
     }
 
-    /** Has one more member join; returns when it is a voter. */
+    /** Adds one member and waits until it is a voter. */
     public MemberProcess join() throws IOException, InterruptedException {
         return join(1).get(0);
     }
 
-    /** Has so many more members join, all at once; returns when all of them are voters. */
+    /** Adds {@code count} members concurrently and waits until all are voters. */
     public List<MemberProcess> join(int count) throws IOException, InterruptedException {
         List<String> via = via();
         List<MemberProcess> joining = new ArrayList<>();
@@ -87,7 +87,7 @@ public final class Cluster implements AutoCloseable {
         return joining;
     }
 
-    /** Has one more member begin to join, which may be killed before it has; it listens where it can come back to. */
+    /** Starts a join without waiting. The address is fixed in advance, so the member can be killed and restarted. */
     public MemberProcess beginToJoin() throws IOException, InterruptedException {
         List<String> via = via();
         MemberProcess member = newMemberAt(MemberProcess.freeAddress());
@@ -95,21 +95,21 @@ public final class Cluster implements AutoCloseable {
         return member;
     }
 
-    /** Has a member that was killed while it joined go on with it. */
+    /** Restarts a member that was killed while joining, so that it continues the join. */
     public void goOnJoining(MemberProcess member) throws IOException, InterruptedException {
         launch(member, "join", via(member));
     }
 
     /**
-     * Has a new member take the place of one that is lost; returns when it is a voter.
+     * Replaces a lost member with a new one and waits until that is a voter.
      *
-     * @param sameAddress whether it listens where the lost one did, or else at an address on loopback that is free
+     * @param sameAddress true to reuse the lost member's address, false to use a free loopback address
      */
     public MemberProcess replace(MemberProcess lost, boolean sameAddress) throws IOException, InterruptedException {
         return replace(lost, newMemberAt(sameAddress ? lost.address() : MemberProcess.freeAddress()));
     }
 
-    /** As {@link #replace(MemberProcess, boolean)}, at whichever site is next. */
+    /** Like {@link #replace(MemberProcess, boolean)}, using the next placement. */
     public MemberProcess replace(MemberProcess lost) throws IOException, InterruptedException {
         return replace(lost, newMember());
     }
@@ -123,23 +123,23 @@ public final class Cluster implements AutoCloseable {
         return member;
     }
 
-    /** A member does not belong to the cluster any more, or never did. */
+    /** Stops tracking a member that has left the cluster or never joined it. */
     public void forget(MemberProcess member) {
         members.remove(member);
     }
 
-    /** Resumes a member whose process has ended, where it was. */
+    /** Restarts a stopped member at its previous address and waits until it is up. */
     public void resume(MemberProcess member) throws IOException, InterruptedException {
         relaunch(member);
         member.awaitUp(PATIENCE);
     }
 
-    /** As {@link #resume}, without waiting until it is up. */
+    /** Like {@link #resume}, but does not wait until the member is up. */
     public void relaunch(MemberProcess member) throws IOException, InterruptedException {
         launch(member, "resume", List.of());
     }
 
-    /** Tells a member to leave, as a client; returns when it has and its process has ended. */
+    /** Asks a member to leave, and waits until it has left and its process has exited. */
     public Duration leave(MemberProcess member) throws InterruptedException {
         long startNs = System.nanoTime();
         try (PandoClient client = connect(List.of(member.address()))) {
@@ -152,18 +152,18 @@ public final class Cluster implements AutoCloseable {
             throw new CommandException("%s left, but its process %s: %s"
                     .formatted(
                             member,
-                            exitCode < 0 ? "did not end" : "ended with exit code " + exitCode,
+                            exitCode < 0 ? "did not exit" : "exited with code " + exitCode,
                             member.lastWords()));
         }
         return took;
     }
 
-    /** The leader, as a running member knows it; waits while there is none. */
+    /** Returns the leader according to a running member, waiting while there is none. */
     public Leader leader() throws InterruptedException {
         return Await.value(() -> "a leader is elected", PATIENCE, this::leaderNow);
     }
 
-    /** The leader, as a running member knows it; empty where it knows none, or nobody says so within some seconds. */
+    /** The leader according to a running member; empty if it knows none or no member responds within a few seconds. */
     public Optional<Leader> leaderNow() {
         return anyStatus().flatMap(status -> members.stream()
                 .filter(MemberProcess::isRunning)
@@ -174,12 +174,12 @@ public final class Cluster implements AutoCloseable {
                 .map(member -> new Leader(member, status.term())));
     }
 
-    /** How the leader says that the cluster is; empty where nobody that is asked leads. */
+    /** The cluster status as reported by the leader; empty if the response does not come from a leader. */
     public Optional<Status> status() {
         return anyStatus().filter(status -> status.leader().equals(Optional.of(status.self())));
     }
 
-    /** As a running member sees it; empty where none runs, or answers. */
+    /** The status as reported by any running member; empty if none is running or responds. */
     private Optional<Status> anyStatus() {
         List<String> running = running();
         if (running.isEmpty()) {
@@ -192,7 +192,7 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** A client that tries the given member first and those that follow it in turn. */
+    /** Returns a client that tries the given member first, then the following members in turn. */
     public PandoClient clientOf(int first) {
         List<String> via =
                 new ArrayList<>(members.stream().map(MemberProcess::address).toList());
@@ -200,17 +200,17 @@ public final class Cluster implements AutoCloseable {
         return connect(via);
     }
 
-    /** A client of one member, which runs. */
+    /** Returns a client connected to one running member. */
     public PandoClient connectTo(MemberProcess member) {
         return library.connect(List.of(member.address()), PATIENCE, tls);
     }
 
-    /** A client that can fall back to nobody else. */
+    /** Returns a client that bootstraps from the given addresses only. */
     public PandoClient connect(List<String> via) {
         return library.connect(via, CONNECT_PATIENCE, tls);
     }
 
-    /** Closes all in good order, and kills what does not end. */
+    /** Shuts all members down gracefully, and kills those that do not exit in time. */
     @Override
     public void close() {
         ending = true;
@@ -225,7 +225,7 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** SIGKILL for all: when this process ends itself. Returns when they are gone. */
+    /** Kills all members with SIGKILL and waits until they are gone. Used when this process is exiting. */
     public void killNow() {
         ending = true;
         members.forEach(MemberProcess::killNow);
@@ -276,7 +276,7 @@ public final class Cluster implements AutoCloseable {
 
     private void checkNotEnding() {
         if (ending) {
-            throw new CommandException("the members were ended");
+            throw new CommandException("the cluster is shutting down");
         }
     }
 
@@ -284,7 +284,7 @@ public final class Cluster implements AutoCloseable {
         return viaAll(members.stream());
     }
 
-    /** Whom a member asks that is on the list itself. */
+    /** The {@code --via} option for a member that is already in the list: all other members. */
     private List<String> via(MemberProcess asking) {
         return viaAll(members.stream().filter(member -> member != asking));
     }
@@ -294,10 +294,10 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Who leads.
+     * The current leader.
      *
-     * @param member the process
-     * @param term in which it does
+     * @param member its process
+     * @param term its term
      */
     public record Leader(MemberProcess member, long term) {}
 }

@@ -9,7 +9,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes a folder with all that is in it. Doesn't mind what went by itself: members may still be ending. */
+/** Deletes a directory recursively. Ignores files that disappear meanwhile, since members may still be exiting. */
 public final class Deletion extends SimpleFileVisitor<Path> {
     private Deletion() {}
 

@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** An authority for certificates that end with the command, by the {@code keytool} of this process's Java. */
+/** A throwaway certificate authority for one command run, implemented with this JVM's {@code keytool}. */
 public final class KeytoolAuthority {
-    /** The host that all members' certificates are for, wherever they run. */
+    /** The host name in all member certificates, regardless of where the members run. */
     public static final String MEMBER_NAME = "localhost";
 
     private static final String STORE = "certificates.p12";
-    /** Of a store that nobody needs once it was read, in the command's own folder. */
+    /** Password of the temporary key store, which is in the command's own directory and unused once it is read. */
     private static final String PASSWORD = "for-this-run-only";
 
     private static final String AUTHORITY = "authority";
@@ -29,31 +29,31 @@ public final class KeytoolAuthority {
     private final Path folder;
 
     /**
-     * What an end of a connection shows, and proves that it may, as PEM.
+     * A certificate and its private key, in PEM format.
      *
-     * @param certificate and nothing else
-     * @param key not encrypted
+     * @param certificate the certificate alone, without its chain
+     * @param key the unencrypted private key
      */
     public record Issued(String certificate, String key) {}
 
-    /** @param folder of its own, which is there */
+    /** @param folder an existing directory used only by this authority */
     public KeytoolAuthority(Path folder) throws IOException, InterruptedException {
         this.folder = folder;
         keytool(AUTHORITY, List.of("-ext", "bc:critical=ca:true"));
     }
 
-    /** Its own, as PEM. */
+    /** The CA certificate, in PEM format. */
     public String certificate() throws IOException {
         return read(AUTHORITY).certificate();
     }
 
-    /** For members on loopback, and for those elsewhere where {@link #MEMBER_NAME} is expected. */
+    /** Issues a member certificate, valid on loopback and wherever peers expect {@link #MEMBER_NAME}. */
     public Issued member() throws IOException, InterruptedException {
         keytool("member", List.of("-ext", MEMBER_EXTENSION, "-signer", AUTHORITY));
         return read("member");
     }
 
-    /** For programs that are no members. */
+    /** Issues a client certificate. */
     public Issued client() throws IOException, InterruptedException {
         keytool("client", List.of("-signer", AUTHORITY));
         return read("client");
@@ -70,7 +70,7 @@ public final class KeytoolAuthority {
                             store.getKey(name, PASSWORD.toCharArray()).getEncoded()));
         } catch (GeneralSecurityException e) {
             throw new CommandException(
-                    ExitCode.FAILED, "the certificates for --tls can't be read: " + e.getMessage(), e);
+                    ExitCode.FAILED, "cannot read the certificates generated for --tls: " + e.getMessage(), e);
         }
     }
 
@@ -79,12 +79,12 @@ public final class KeytoolAuthority {
         return "-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n";
     }
 
-    /** Good for a month before now, and for one after: clocks may be wrong. */
+    /** Generates a key pair and a certificate valid from 30 days ago to 30 days from now, to tolerate clock jumps. */
     private void keytool(String name, List<String> more) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-J-XX:+UseSerialGC",
-                "-J-XX:TieredStopAtLevel=1", // half the time
+                "-J-XX:TieredStopAtLevel=1", // halves keytool's run time
                 "-genkeypair",
                 "-alias",
                 name,
@@ -108,7 +108,7 @@ public final class KeytoolAuthority {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new CommandException("keytool made no certificate for --tls: " + said.strip());
+            throw new CommandException("keytool failed to generate a certificate for --tls: " + said.strip());
         }
     }
 }

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Certificates for members on loopback that end with the command. */
+/** Generates throwaway certificates for members on loopback. */
 public final class LoopbackCertificates {
     private LoopbackCertificates() {}
 
-    /** One for all members and clients. */
+    /** Generates one certificate that all members and clients share. */
     public static TlsOptions in(Path folder) throws IOException, InterruptedException {
         KeytoolAuthority authority = new KeytoolAuthority(folder);
         KeytoolAuthority.Issued member = authority.member();

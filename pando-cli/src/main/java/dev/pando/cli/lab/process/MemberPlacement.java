@@ -3,11 +3,11 @@ package dev.pando.cli.lab.process;
 import java.util.List;
 
 /**
- * Where a member runs.
+ * Where and how a member process runs.
  *
- * @param listen the address that it listens on; with port 0 it takes a free one, and keeps that
- * @param program how its process is begun
- * @param options that it has besides those of every member, such as {@code --advertise}
+ * @param listen the listen address; with port 0 the member picks a free port and keeps it across restarts
+ * @param program the command that starts the process
+ * @param options options specific to this member, such as {@code --advertise}
  */
 public record MemberPlacement(String listen, ProgramCommand program, List<String> options) {
     private static final String LOOPBACK = "127.0.0.1";
@@ -17,12 +17,12 @@ public record MemberPlacement(String listen, ProgramCommand program, List<String
         options = List.copyOf(options);
     }
 
-    /** On loopback, at a free port. */
+    /** A placement on a free loopback port. */
     public static MemberPlacement onLoopback(ProgramCommand program) {
         return new MemberPlacement(LOOPBACK + ANY_PORT, program, List.of());
     }
 
-    /** The same, at another address. */
+    /** Returns a copy with another listen address. */
     public MemberPlacement at(String address) {
         return new MemberPlacement(address, program, options);
     }

@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member as a process of its own, with a folder of its own: {@code data}, unless that is elsewhere, and what it prints in {@code stdout.log}
- * and {@code stderr.log}. It can be launched again after it has ended. The process ends with this one, since its
- * standard input does. For one thread.
+ * A member that runs as a child process and can be restarted. Its directory holds {@code stdout.log},
+ * {@code stderr.log} and, by default, {@code data}. The child exits when its standard input closes, so it never
+ * outlives this process. Not thread-safe.
  */
 public final class MemberProcess {
     private static final Duration PORT_PATIENCE = Duration.ofSeconds(10);
@@ -41,7 +41,7 @@ public final class MemberProcess {
     private MemberPlacement site;
     private @Nullable Process process;
     private CompletableFuture<Announcement> announced = new CompletableFuture<>();
-    /** The latest that was asked for. */
+    /** The response to the most recent usage request. */
     private volatile CompletableFuture<Usage> usage = new CompletableFuture<>();
 
     private long launchedNs;
@@ -50,19 +50,19 @@ public final class MemberProcess {
     private String address;
 
     /**
-     * That it runs.
+     * The member's report that it is up.
      *
-     * @param line what it said
-     * @param atNs when, by {@link System#nanoTime}
+     * @param line the JSON line that it printed
+     * @param atNs when the line was read, by {@link System#nanoTime}
      */
     private record Announcement(JsonNode line, long atNs) {}
 
-    /** @param number from 1, for people */
+    /** @param number the member's display number, from 1 */
     public MemberProcess(int number, Path home, MemberPlacement site) {
         this(number, home, home.resolve("data"), site);
     }
 
-    /** @param data its data directory, which need not be there */
+    /** @param data the data directory, which need not exist yet */
     public MemberProcess(int number, Path home, Path data, MemberPlacement site) {
         this.number = number;
         this.home = home;
@@ -71,7 +71,7 @@ public final class MemberProcess {
         this.address = site.listen();
     }
 
-    /** An address that is free now: for a member that must come back to it before it has said that it runs. */
+    /** Returns a currently free address, for a member that may be restarted before it has reported its address. */
     public static String freeAddress() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return "127.0.0.1:" + socket.getLocalPort();
@@ -79,10 +79,10 @@ public final class MemberProcess {
     }
 
     /**
-     * Starts the process; it listens where it listened before, on a free port the first time.
+     * Starts the process at its previous address, or on a free port the first time.
      *
      * @param command {@code start}, {@code join}, {@code replace} or {@code resume}
-     * @param options its options and arguments besides those that every member here has
+     * @param options options and arguments in addition to the common ones
      */
     public void launch(String command, List<String> options) throws IOException, InterruptedException {
         awaitFreePort();
@@ -105,9 +105,9 @@ public final class MemberProcess {
     }
 
     /**
-     * Waits until it says that it runs.
+     * Waits until the member reports that it is up.
      *
-     * @throws CommandException if it ends before, or does not within the limit
+     * @throws CommandException if it exits first, or on timeout
      */
     public void awaitUp(Duration limit) throws InterruptedException {
         try {
@@ -119,16 +119,16 @@ public final class MemberProcess {
             }
             startTook = Duration.ofNanos(said.atNs() - launchedNs);
         } catch (TimeoutException e) {
-            throw new CommandException(this + " was not up within " + limit.toSeconds() + " s");
+            throw new CommandException(this + " did not start within " + limit.toSeconds() + " s");
         } catch (ExecutionException e) {
-            throw new CommandException(this + " did not come up: " + lastWords());
+            throw new CommandException(this + " failed to start: " + lastWords());
         }
     }
 
     /**
-     * What it has used so far, as it says itself.
+     * Asks the member for its cumulative resource usage.
      *
-     * @throws CommandException if it does not say so
+     * @throws CommandException if it does not respond
      */
     public Usage usage() throws InterruptedException {
         if (process == null) {
@@ -136,28 +136,28 @@ public final class MemberProcess {
         }
         CompletableFuture<Usage> answer = new CompletableFuture<>();
         usage = answer;
-        process.onExit().thenRun(() -> answer.completeExceptionally(new IOException("it has ended")));
+        process.onExit().thenRun(() -> answer.completeExceptionally(new IOException("the process exited")));
         try {
             OutputStream question = process.getOutputStream();
             question.write('\n');
             question.flush();
             return answer.get(USAGE_PATIENCE_S, TimeUnit.SECONDS);
         } catch (IOException | ExecutionException | TimeoutException e) {
-            throw failure("did not say what it has used");
+            throw failure("did not report its resource usage");
         }
     }
 
-    /** From 1, for people. */
+    /** The member's display number, from 1. */
     public int number() {
         return number;
     }
 
-    /** From its last launch until it said that it runs. */
+    /** Time from the last launch until the member reported that it was up. */
     public Duration startTook() {
         return startTook;
     }
 
-    /** All digits of its identity; empty before it was up. */
+    /** The full member id; empty until the member has been up. */
     public String id() {
         return id;
     }
@@ -170,19 +170,19 @@ public final class MemberProcess {
         return process != null && process.isAlive();
     }
 
-    /** SIGKILL; returns when the process is gone. */
+    /** Sends SIGKILL and waits until the process is gone. */
     public void kill() throws InterruptedException {
         if (process != null) {
             process.destroyForcibly().waitFor();
         }
     }
 
-    /** SIGSTOP: it does nothing until {@link #proceed}, and nobody is told. */
+    /** Sends SIGSTOP, which freezes the process until {@link #proceed}. Its peers are not notified. */
     public void pause() throws IOException, InterruptedException {
         signal("STOP");
     }
 
-    /** SIGCONT: it goes on as if no time had passed. */
+    /** Sends SIGCONT, which continues a paused process. */
     public void proceed() throws IOException, InterruptedException {
         signal("CONT");
     }
@@ -200,14 +200,14 @@ public final class MemberProcess {
         }
     }
 
-    /** SIGKILL, without waiting: for when this process ends itself. */
+    /** Sends SIGKILL without waiting. Used when this process is exiting. */
     public void killNow() {
         if (process != null) {
             process.destroyForcibly();
         }
     }
 
-    /** After {@link #killNow}; an interrupt ends the wait, and stays set. */
+    /** Waits for the process to exit after {@link #killNow}. An interrupt ends the wait and stays set. */
     void awaitGone() {
         try {
             if (process != null) {
@@ -218,7 +218,7 @@ public final class MemberProcess {
         }
     }
 
-    /** Has it close in good order; it may take until {@link #awaitExit}. */
+    /** Requests a graceful shutdown. Use {@link #awaitExit} to wait for it. */
     public void close() {
         if (process != null) {
             try {
@@ -229,7 +229,7 @@ public final class MemberProcess {
         }
     }
 
-    /** Its exit code; -1 if it had to be killed since it did not end within the limit. */
+    /** Waits for the process and returns its exit code. On timeout, kills it and returns -1. */
     public int awaitExit(Duration limit) throws InterruptedException {
         if (process == null) {
             return 0;
@@ -241,22 +241,22 @@ public final class MemberProcess {
         return -1;
     }
 
-    /** Of the process that it is now, or was last; 0 before its first launch. */
+    /** The id of the current or most recent process; 0 before the first launch. */
     public long pid() {
         return process == null ? 0 : process.pid();
     }
 
-    /** Deletes its data, as if its disk were lost. Its process must have ended. */
+    /** Deletes the data directory to simulate a lost disk. The process must have exited. */
     public void deleteData() throws IOException {
         Deletion.of(data());
     }
 
-    /** That something is wrong with it, with its last words. */
+    /** Returns an exception that names this member, the problem and its last line of error output. */
     public CommandException failure(String what) {
         return new CommandException("%s %s: %s".formatted(this, what, lastWords()));
     }
 
-    /** How many lines on its standard error have this text in them, since its folder was made. */
+    /** Counts the lines of standard error that contain this text, across all launches. */
     public long countSaid(String text) throws IOException {
         if (!Files.exists(stderr())) {
             return 0;
@@ -266,7 +266,7 @@ public final class MemberProcess {
         }
     }
 
-    /** The last thing it said on standard error, or how it ended. */
+    /** The last line of standard error or, if there is none, a description of the process state. */
     public String lastWords() {
         try {
             List<String> said = Files.exists(stderr()) ? Files.readAllLines(stderr()) : List.of();
@@ -277,13 +277,13 @@ public final class MemberProcess {
             throw new UncheckedIOException(e);
         }
         return process == null || process.isAlive()
-                ? "it said nothing"
-                : "it ended with exit code " + process.exitValue() + " and said nothing";
+                ? "no error output"
+                : "exit code " + process.exitValue() + ", no error output";
     }
 
     /**
-     * Waits until its port can be bound. While nobody listens there, those who try to connect to it may themselves be
-     * given that very port as theirs. Of addresses elsewhere nothing is known here.
+     * Waits until the member's port can be bound. While the member is down, a peer that connects to it may be assigned
+     * that same port as its ephemeral port. Only loopback addresses can be checked.
      */
     private void awaitFreePort() throws IOException, InterruptedException {
         if (!site.isOnLoopback()) {
@@ -310,7 +310,7 @@ public final class MemberProcess {
                 Files.writeString(
                         home.resolve("stdout.log"), line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
                 if (!line.startsWith("{")) {
-                    continue; // Java itself, which warns there
+                    continue; // JVM warnings also go to standard output
                 }
                 JsonNode said = Json.parse(line);
                 switch (said.path("event").asText()) {
@@ -320,7 +320,7 @@ public final class MemberProcess {
                 }
             }
             launched.waitFor();
-            announcement.completeExceptionally(new IOException("its standard output ended"));
+            announcement.completeExceptionally(new IOException("the process closed its standard output"));
         } catch (IOException | RuntimeException e) {
             announcement.completeExceptionally(e);
         } catch (InterruptedException e) {
@@ -329,12 +329,12 @@ public final class MemberProcess {
         }
     }
 
-    /** The folder of what it prints. */
+    /** The directory that holds the member's output. */
     public Path home() {
         return home;
     }
 
-    /** The folder of its data. */
+    /** The data directory. */
     public Path data() {
         return data;
     }

@@ -8,15 +8,15 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Knows what this process has used. */
+/** Measures the resource usage of this process. */
 public final class OwnUsage {
-    /** By thread. One that has ended keeps what was last seen, lest the sum fall. */
+    /** By thread id. Terminated threads keep their last value, so that the sum never decreases. */
     private final Map<Long, Long> allocatedBytes = new HashMap<>();
 
     /**
-     * So far.
+     * Returns the cumulative usage.
      *
-     * @param members that run in it
+     * @param members the members running in this process
      */
     public Usage now(Collection<Member> members) {
         return new Usage(
@@ -38,7 +38,7 @@ public final class OwnUsage {
         long[] ids = threads.getAllThreadIds();
         long[] bytes = threads.getThreadAllocatedBytes(ids);
         for (int i = 0; i < ids.length; i++) {
-            allocatedBytes.merge(ids[i], bytes[i], Math::max); // of one that has just ended it says -1
+            allocatedBytes.merge(ids[i], bytes[i], Math::max); // a thread that just ended reports -1
         }
         return allocatedBytes.values().stream()
                 .mapToLong(each -> Math.max(0, each))

@@ -3,22 +3,22 @@ package dev.pando.cli.lab.process;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Gives each member its place. */
+/** Decides where each member runs and stores its data. */
 public interface PlacementStrategy {
 
-    /** @param number of the member, from 1; each is asked for once */
+    /** @param number the member's number, from 1; called once per member */
     MemberPlacement site(int number) throws IOException;
 
     /**
-     * Where its data goes.
+     * Returns the member's data directory.
      *
-     * @param home its folder, which has what it prints
+     * @param home the directory that holds the member's output
      */
     default Path data(int number, Path home) throws IOException {
         return home.resolve("data");
     }
 
-    /** All on loopback, at free ports. */
+    /** Places all members on free loopback ports. */
     static PlacementStrategy onLoopback(ProgramCommand program) {
         return number -> MemberPlacement.onLoopback(program);
     }

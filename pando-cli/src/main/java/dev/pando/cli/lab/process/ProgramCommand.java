@@ -9,34 +9,34 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How to run this program once more, as another process.
+ * The command line that starts this CLI in another process.
  *
- * @param prefix what stands before the program's own arguments
+ * @param prefix the part that precedes the CLI's own arguments
  */
 public record ProgramCommand(List<String> prefix) {
 
-    /** Flags for the members' Java, separated by spaces: to measure others than these. */
+    /** System property that overrides the members' JVM flags (space-separated), to measure other settings. */
     private static final String JVM_FLAGS_PROPERTY = "pando.member.jvm";
 
-    /** A demo is over in seconds: with the second compiler at work beside it, it takes half as long again. */
+    /** Disables the C2 compiler: a demo lasts only seconds, and C2 compilation makes it about 50% slower. */
     private static final String JVM_FLAGS = "-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
     public ProgramCommand {
         prefix = List.copyOf(prefix);
     }
 
-    /** The same Java and the same classes as this process has, with flags for members. */
+    /** Uses this JVM and class path with the members' JVM flags. */
     public static ProgramCommand ofThisProcess() {
         String flags = System.getProperty(JVM_FLAGS_PROPERTY, JVM_FLAGS);
         return with(Stream.of(flags.split(" ")).filter(flag -> !flag.isEmpty()));
     }
 
-    /** The same Java and the same classes, with these flags. */
+    /** Uses this JVM and class path with the given flags. */
     public static ProgramCommand withFlags(String... flags) {
         return with(Stream.of(flags));
     }
 
-    /** The same Java and the same classes, with the flags and properties that this process has. */
+    /** Uses this JVM and class path with this process's flags and system properties. */
     public static ProgramCommand again() {
         return with(ManagementFactory.getRuntimeMXBean().getInputArguments().stream());
     }
@@ -49,7 +49,7 @@ public record ProgramCommand(List<String> prefix) {
         return new ProgramCommand(command);
     }
 
-    /** The whole command line. */
+    /** Returns the full command line for these arguments. */
     public List<String> with(List<String> arguments) {
         return Stream.concat(prefix.stream(), arguments.stream()).toList();
     }

@@ -5,7 +5,7 @@ import dev.pando.cli.support.CliContext;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Tells whoever watches a command what goes on, with the time since its start. */
+/** Prints a command's progress messages, each prefixed with the elapsed time. */
 public final class ProgressLog {
     private final CliContext environment;
     private final long startNs = System.nanoTime();

@@ -6,22 +6,22 @@ import dev.pando.cli.support.ShutdownHook;
 import java.io.IOException;
 
 /**
- * Whatever a command does with a cluster of processes: these end with it, or with this process. Where it fails its folder is kept,
- * and named.
+ * Runs a task against a cluster of processes and ensures that they stop when the task or this process ends. If the task
+ * fails, the workspace is kept and the error names it.
  */
 public final class Supervision {
     private Supervision() {}
 
-    /** What is done. */
+    /** The task to run. */
     public interface Story<R> {
         R tell() throws IOException, InterruptedException;
     }
 
     /**
-     * Tells it, and closes the cluster.
+     * Runs the task, then closes the cluster.
      *
-     * @param workspace with the members' folders; stays open
-     * @throws CommandException if it fails
+     * @param workspace holds the members' directories; stays open
+     * @throws CommandException if the task fails
      */
     public static <R> R of(Cluster cluster, Workspace workspace, Story<R> story) throws InterruptedException {
         ShutdownHook hook = endWithProcess(cluster::killNow, workspace);
@@ -29,21 +29,21 @@ public final class Supervision {
             return story.tell();
         } catch (RuntimeException | IOException e) {
             if (hook.isRunning()) {
-                throw new CommandException("interrupted: the members were ended");
+                throw new CommandException("interrupted: the members were stopped");
             }
             workspace.keep();
             ErrorReport failure = ErrorReport.of(e);
             throw new CommandException(
-                    failure.exitCode(), failure.message() + "; what the members said is in " + workspace.folder(), e);
+                    failure.exitCode(), failure.message() + "; the members' output is in " + workspace.folder(), e);
         } finally {
             hook.remove();
         }
     }
 
     /**
-     * Where a signal ends this process, has members end before their folder goes.
+     * Adds a shutdown hook that stops the members before deleting their workspace.
      *
-     * @param endMembers returns when they have ended
+     * @param endMembers stops the members and waits for them
      */
     public static ShutdownHook endWithProcess(Runnable endMembers, Workspace workspace) {
         return ShutdownHook.add("cluster-end", () -> {
@@ -51,7 +51,7 @@ public final class Supervision {
             try {
                 workspace.close();
             } catch (IOException e) {
-                // The process ends; what is left is in the folder for temporary files.
+                // The process is exiting. Any leftovers are in the temporary directory.
             }
         });
     }

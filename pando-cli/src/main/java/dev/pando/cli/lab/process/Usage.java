@@ -4,25 +4,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * What processes and their members have used. What is not known is NaN, and so is every sum of it.
+ * Resource usage of processes and their members. An unknown value is NaN, and so is any sum that includes it.
  *
- * @param cpuNs of all threads: members, load, collector and compiler
- * @param allocatedBytes of the heap
- * @param syncs of the members' logs
+ * @param cpuNs CPU time of all threads: members, load generator, garbage collector and JIT compiler
+ * @param allocatedBytes bytes allocated on the heap
+ * @param syncs the number of fsyncs of the members' logs
  */
 public record Usage(double cpuNs, double allocatedBytes, double syncs) {
 
-    /** What both have used. */
+    /** Returns the sum of both usages. */
     public Usage and(Usage other) {
         return new Usage(cpuNs + other.cpuNs, allocatedBytes + other.allocatedBytes, syncs + other.syncs);
     }
 
-    /** What was used between an earlier moment and this one. */
+    /** Returns the usage between an earlier sample and this one. */
     public Usage since(Usage earlier) {
         return new Usage(cpuNs - earlier.cpuNs, allocatedBytes - earlier.allocatedBytes, syncs - earlier.syncs);
     }
 
-    /** For {@link #said}. */
+    /** Writes the JSON fields that {@link #said} parses. */
     public void describe(ObjectNode node) {
         node.put("cpuNs", cpuNs);
         node.put("allocatedBytes", allocatedBytes);

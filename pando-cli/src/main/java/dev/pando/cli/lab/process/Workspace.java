@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A folder for as long as a command runs, which goes with it unless it is to be kept. */
+/** A temporary directory for one command run, deleted on close unless {@link #keep} was called. */
 public final class Workspace implements AutoCloseable {
     private final Path folder;
     private volatile boolean kept;
 
-    /** @param command whose folder it is: part of its name */
+    /** @param command the command's name, used in the directory name */
     public Workspace(String command) throws IOException {
         folder = Files.createTempDirectory(prefix(command));
     }
 
-    /** In another folder than that for temporary files. */
+    /** Creates the workspace under {@code parent} instead of the system's temporary directory. */
     public Workspace(String command, Path parent) throws IOException {
         folder = Files.createTempDirectory(parent, prefix(command));
     }
@@ -27,7 +27,7 @@ public final class Workspace implements AutoCloseable {
         return folder;
     }
 
-    /** {@link #close} leaves it. */
+    /** Prevents {@link #close} from deleting the directory. */
     public void keep() {
         kept = true;
     }

@@ -1,6 +1,7 @@
 /**
- * Members as processes of their own, for commands that run a whole cluster: {@link dev.pando.cli.process.Cluster} holds
- * them, each a {@link dev.pando.cli.process.MemberProcess} at a {@link dev.pando.cli.process.Site}.
+ * Runs members as child processes, for commands that start a whole cluster. A {@link dev.pando.cli.lab.process.Cluster}
+ * manages one {@link dev.pando.cli.lab.process.MemberProcess} per member, each at a
+ * {@link dev.pando.cli.lab.process.MemberPlacement}.
  */
 @NullMarked
 package dev.pando.cli.lab.process;

@@ -1,15 +1,17 @@
 package dev.pando.cli.lab.sim;
 
-/** Which sources the program was built from. */
+/** Identifies the commit that the CLI was built from. */
 final class BuildInfo {
-    /** Set by the {@code pando} script, which builds the program from the tree that it asks. */
+    /** Set by the {@code pando} script from the working tree that it builds. */
     private static final String PROPERTY = "pando.commit";
 
     private static final String UNKNOWN = "unknown";
 
     private BuildInfo() {}
 
-    /** Its name, with {@code -dirty} behind it where there were changes besides; {@code unknown} if nobody says. */
+    /**
+     * The commit id, with {@code -dirty} appended for uncommitted changes; {@code unknown} if the property is unset.
+     */
     static String ofThisProgram() {
         String commit = System.getProperty(PROPERTY, "");
         return commit.isEmpty() ? UNKNOWN : commit;

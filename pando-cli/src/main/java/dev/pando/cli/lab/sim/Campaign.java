@@ -13,8 +13,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Runs seeds, makes those that fail small, and sums up. What it finds comes in order of seed, so that it says the same
- * however many threads there are. For one thread.
+ * Runs a range of seeds, shrinks failing runs and accumulates totals. Results are processed in seed order, so the
+ * output does not depend on the number of threads. Not thread-safe.
  */
 final class Campaign {
     private static final int MAX_SHRINK_RUNS = 200;
@@ -29,17 +29,17 @@ final class Campaign {
     private final long startNs = System.nanoTime();
 
     /**
-     * How seeds are run.
+     * Settings of a campaign.
      *
-     * @param range which
-     * @param threads on how many threads
-     * @param keepGoing whether to go on after a violation
-     * @param shrink whether a failing run is made small
-     * @param progress whether to show how far it is, if anybody watches
+     * @param range the seeds to run
+     * @param threads the number of worker threads
+     * @param keepGoing whether to continue after a violation
+     * @param shrink whether to shrink failing runs
+     * @param progress whether to show progress on a terminal
      */
     record Settings(SeedRange range, int threads, boolean keepGoing, boolean shrink, boolean progress) {}
 
-    /** @param findings is told each violation as it comes */
+    /** @param findings receives each violation as it is found */
     Campaign(CliContext environment, SimulationOptions options, Settings settings, Consumer<Finding> findings) {
         this.environment = environment;
         this.simulator = new Simulator(environment.library());
@@ -48,7 +48,7 @@ final class Campaign {
         this.findings = findings;
     }
 
-    /** Runs them all, or until the first violation. */
+    /** Runs all seeds, or stops at the first violation unless {@code keepGoing} is set. */
     Totals run() throws InterruptedException {
         try (Progress progress = progress();
                 Seeds seeds =
@@ -67,13 +67,13 @@ final class Campaign {
         return totals;
     }
 
-    /** Since it was made. */
+    /** Time since the campaign was created. */
     Duration took() {
         return Duration.ofNanos(System.nanoTime() - startNs);
     }
 
     private void found(SimulationResult result, Violation violation, Progress progress) {
-        progress.note("making seed " + result.seed() + " small");
+        progress.note("shrinking seed " + result.seed());
         Shrunk shown = settings.shrink() ? shrink(result) : new Shrunk(options, result, 0);
         Violation last = shown.result().violation();
         Progress.clear(environment);
@@ -114,7 +114,7 @@ final class Campaign {
         progress.stepTo(time == null ? totals.seeds() : Math.min(took.toSeconds(), time.toSeconds()));
         progress.note(String.format(
                 Locale.ROOT,
-                "%,d/min, %,dx real, %,d bad",
+                "%,d/min, %,dx real, %,d failed",
                 Report.rate(60.0 * totals.seeds(), took),
                 Report.rate(totals.virtualSeconds(), took),
                 totals.violations()));

@@ -8,21 +8,21 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The rare situations that seeds have to reach now and then. A long run that never reaches one of them fails: a check
- * that nothing ever gets to says nothing.
+ * The rare situations that simulations must reach occasionally. A long campaign fails if it misses one, because a check
+ * that is never exercised proves nothing.
  */
 final class CoverageGoals {
-    /** How many seeds make a run a long one. */
+    /** The number of seeds from which the goals are enforced. */
     static final long MANY_SEEDS = 500;
 
     private final List<String> names;
 
-    /** @param names all that there are; what results name besides belongs to them too */
+    /** @param names the known goals; any other name that appears in a result is also a goal */
     CoverageGoals(Collection<String> names) {
         this.names = List.copyOf(names);
     }
 
-    /** Those that came about in no seed, in order of name. */
+    /** The goals that no seed reached, sorted by name. */
     List<String> neverReached(Map<String, Long> reached) {
         SortedSet<String> never = new TreeSet<>(names);
         never.addAll(reached.keySet());
@@ -30,7 +30,7 @@ final class CoverageGoals {
         return List.copyOf(never);
     }
 
-    /** What is wrong with a long run, in a sentence; empty if nothing is, or it is not long. */
+    /** An error message listing the missed goals; empty if there are none or too few seeds ran. */
     Optional<String> complaint(Totals totals) {
         List<String> never = neverReached(totals.reached());
         if (totals.seeds() < MANY_SEEDS || never.isEmpty()) {

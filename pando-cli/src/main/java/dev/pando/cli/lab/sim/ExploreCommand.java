@@ -23,15 +23,16 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Explores the rules. */
+/** {@code pando explore}: model-checks the Raft core. */
 @Command(
         name = "explore",
         description = {
-            "Explores every order of events of small clusters, breadth first, over the real rules: messages in any order"
-                    + " or lost, crashes, elections, changes of the membership, within bounds.",
-            "What is wrong is shown with a shortest way to it, step by step, and it ends with 1.",
-            "With --json: one object for each bound, with name, states, depth, exhaustive, seconds and, where something is"
-                    + " wrong, violation and trace."
+            "Model-checks the Raft core on small clusters.",
+            "Explores every order of events breadth first, within named bounds: message reordering and loss, crashes,"
+                    + " elections and membership changes. On a violation, prints a shortest trace that leads to it"
+                    + " and exits with 1.",
+            "With --json, prints one object per bound: name, states, depth, exhaustive, seconds and, on a violation,"
+                    + " violation and trace."
         })
 public final class ExploreCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -39,13 +40,13 @@ public final class ExploreCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "BOUND",
-            description = "What to explore, by name; `pando explore --list` has them. Default: what takes seconds.")
+            description = "Bounds to explore; see `pando explore --list`. Default: those that take seconds.")
     private List<String> names = new ArrayList<>();
 
-    @Option(names = "--all", description = "Explore what takes minutes, too.")
+    @Option(names = "--all", description = "Also explore the bounds that take minutes.")
     private boolean all;
 
-    @Option(names = "--list", description = "Print the names, and what takes minutes.")
+    @Option(names = "--list", description = "List the bounds and mark those that take minutes.")
     private boolean list;
 
     @Spec
@@ -69,7 +70,7 @@ public final class ExploreCommand implements Callable<Integer> {
             return ExitCode.OK.code();
         }
         List<NamedBounds> chosen = chosen();
-        TextTable table = new TextTable(List.of("bound", "states", "depth", "all", "seconds", "states a second"));
+        TextTable table = new TextTable(List.of("bound", "states", "depth", "exhaustive", "seconds", "states/s"));
         for (NamedBounds named : chosen) {
             long begun = System.nanoTime();
             ExplorationResult result = explore(named);
@@ -99,7 +100,7 @@ public final class ExploreCommand implements Callable<Integer> {
                 .toList();
     }
 
-    /** With a bar for who watches. */
+    /** Explores one bound, showing a progress bar on a terminal. */
     private ExplorationResult explore(NamedBounds named) {
         try (Progress progress = Progress.of(environment, name(named), -1, " states", 1)) {
             return Exploration.run(named.bounds(), (depth, states, waiting) -> progress.stepTo(states));
@@ -112,7 +113,7 @@ public final class ExploreCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
-                        "There is no bound " + name + ", but "
+                        "unknown bound '" + name + "'; expected one of: "
                                 + Arrays.stream(NamedBounds.values())
                                         .map(ExploreCommand::name)
                                         .toList()));
@@ -127,7 +128,7 @@ public final class ExploreCommand implements Callable<Integer> {
             environment.out().print(table);
             result.trace().forEach(environment.out()::println);
         }
-        throw new CommandException("within " + name(named) + ", " + result.violation() + " The way there has "
+        throw new CommandException("violation in " + name(named) + ": " + result.violation() + " The trace has "
                 + result.trace().size() + " steps.");
     }
 

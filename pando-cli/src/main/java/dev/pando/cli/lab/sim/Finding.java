@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A seed that breaks something, as it is shown.
+ * A failing seed, as reported to the user.
  *
- * @param commit of the sources that ran
- * @param violation what it breaks
- * @param original the seed's whole run
- * @param shown the run that is shown: a small one, or the whole one where nothing was tried
+ * @param commit the commit that the CLI was built from
+ * @param violation the violated property
+ * @param original the seed's full run
+ * @param shown the reported run: the shrunk one, or the full one if shrinking is disabled
  */
 record Finding(String commit, Violation violation, SimulationResult original, Shrunk shown) {
     private static final String PROGRAM = "./pando sim ";
@@ -24,17 +24,17 @@ record Finding(String commit, Violation violation, SimulationResult original, Sh
         return original.seed();
     }
 
-    /** What was broken, in a sentence. */
+    /** The violation in one sentence. */
     String sentence() {
         return violation.what() + ": " + violation.detail();
     }
 
-    /** The command that gives the run that is shown once more. */
+    /** The command that replays the reported run. */
     String replay() {
         return replay(shown.arguments());
     }
 
-    /** The command with these arguments; it doesn't look for a smaller run again. */
+    /** The replay command for these arguments, with shrinking disabled. */
     static String replay(List<String> arguments) {
         return PROGRAM + String.join(" ", arguments) + " --no-shrink";
     }
@@ -57,13 +57,13 @@ record Finding(String commit, Violation violation, SimulationResult original, Sh
     String text() {
         TextTable table = new TextTable(List.of("seed", String.valueOf(seed())));
         table.row(List.of("commit", commit));
-        table.row(List.of("broken", sentence()));
+        table.row(List.of("violation", sentence()));
         table.row(List.of("run", size(shown.result())));
         if (shown.runs() > 0) {
             table.row(List.of("shrunk from", "%s, in %,d runs".formatted(size(original), shown.runs())));
         }
         table.row(List.of("replay", replay()));
-        table.row(List.of("", "add --trace FILE.html to it for a picture"));
+        table.row(List.of("", "add --trace FILE.html to get a space-time diagram"));
         return table.toString();
     }
 

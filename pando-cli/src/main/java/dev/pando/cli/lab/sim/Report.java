@@ -10,12 +10,12 @@ import java.util.Locale;
 import java.util.SortedMap;
 
 /**
- * What many seeds came to, as it is shown.
+ * The summary of a campaign, as reported to the user.
  *
- * @param commit of the sources that ran
- * @param neverReached rare situations that came about in no seed
- * @param took real time
- * @param ok whether nothing is wrong
+ * @param commit the commit that the CLI was built from
+ * @param neverReached the coverage goals that no seed reached
+ * @param took the elapsed real time
+ * @param ok whether the campaign passed
  */
 record Report(String commit, Totals totals, List<String> neverReached, Duration took, boolean ok) {
 
@@ -46,7 +46,7 @@ record Report(String commit, Totals totals, List<String> neverReached, Duration 
     String text() {
         TextTable table = new TextTable(List.of(
                 "seeds",
-                "%s, of which %s count"
+                "%s, of which %s are non-trivial"
                         .formatted(TextTable.number(totals.seeds()), TextTable.number(totals.counting()))));
         table.row(List.of("commit", commit));
         table.row(List.of("violations", TextTable.number(totals.violations())));
@@ -54,7 +54,7 @@ record Report(String commit, Totals totals, List<String> neverReached, Duration 
         table.row(List.of("virtual time", String.format(Locale.ROOT, "%,.2f h", totals.virtualSeconds() / 3600)));
         table.row(List.of("real time", decimal(took.toMillis() / 1000.0) + " s"));
         table.row(List.of("virtual / real", TextTable.number(virtualPerReal())));
-        table.row(List.of("seeds a minute", TextTable.number(seedsPerMinute())));
+        table.row(List.of("seeds per minute", TextTable.number(seedsPerMinute())));
         rows(table, "faults", totals.faults());
         rows(table, "reached", totals.reached());
         table.row(List.of("never reached", neverReached.isEmpty() ? "none" : String.join(", ", neverReached)));
@@ -72,7 +72,7 @@ record Report(String commit, Totals totals, List<String> neverReached, Duration 
         });
     }
 
-    /** How many virtual seconds went by in a real one. */
+    /** Virtual seconds simulated per real second. */
     private long virtualPerReal() {
         return rate(totals.virtualSeconds(), took);
     }
@@ -81,7 +81,7 @@ record Report(String commit, Totals totals, List<String> neverReached, Duration 
         return rate(60.0 * totals.seeds(), took);
     }
 
-    /** How many for each second; what took no time at all is taken for a millisecond. */
+    /** The count per second. A duration of zero is treated as one millisecond. */
     static long rate(double count, Duration took) {
         return Math.round(count * 1000 / Math.max(1, took.toMillis()));
     }

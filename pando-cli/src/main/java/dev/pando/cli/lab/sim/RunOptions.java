@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Within which bounds seeds are run, as options. {@link Replay} writes what this reads. */
+/** Command-line options that bound each simulation. {@link Replay} generates the same options. */
 final class RunOptions {
     private static final String ALL = "all";
     private static final String MEMBERSHIP = "membership";
@@ -39,8 +39,8 @@ final class RunOptions {
             paramLabel = "N|A-B",
             defaultValue = "1-5",
             converter = MemberRange.Converter.class,
-            description = "How many members the cluster is grown to before the faults begin, 1 to 9; of A-B each seed"
-                    + " draws one. Default: 1-5.")
+            description = "Cluster size before faults begin, 1 to 9. With a range, each seed picks a size. Default:"
+                    + " 1-5.")
     private MemberRange members = new MemberRange(1, 5);
 
     @Option(
@@ -48,86 +48,85 @@ final class RunOptions {
             paramLabel = "S",
             defaultValue = "30",
             converter = DecimalConverter.class,
-            description = "How long the faults go on, in virtual seconds, such as 30 or 2.5. Default: 30.")
+            description = "Virtual seconds of fault injection, such as 30 or 2.5. Default: 30.")
     private BigDecimal seconds = BigDecimal.valueOf(30);
 
     @Option(
             names = "--operations-per-second",
             paramLabel = "N",
             description =
-                    "How many operations clients ask for at most, all together, in a virtual second. Default: ${DEFAULT-VALUE}.")
+                    "Maximum total client operations per virtual second. Default: ${DEFAULT-VALUE}.")
     private int operationsPerSecond = SimulationOptions.DEFAULT.maxOperationsPerSecond();
 
     @Option(
             names = "--faults",
             split = ",",
             paramLabel = "KIND",
-            description = "The kinds of faults that a seed may draw: names separated by commas, all, or none;"
-                    + " membership is all kinds by which members come, go and move. A name that does not exist lists"
-                    + " those that do. Default: all.")
+            description = "Fault kinds to inject: comma-separated names, all or none. The name membership selects all"
+                    + " kinds that add, remove or move members. An unknown name prints the valid ones. Default:"
+                    + " all.")
     private List<String> faults = List.of(ALL);
 
     @Option(
             names = "--without",
             split = ",",
             paramLabel = "KIND",
-            description = "Kinds of faults that it may not draw.")
+            description = "Fault kinds to exclude.")
     private List<String> without = List.of();
 
     @Option(
             names = "--often",
             split = ",",
             paramLabel = "KIND",
-            description = "Kinds of faults that most seeds draw, and that come more often than others.")
+            description = "Fault kinds to enable in most seeds and inject more often than others.")
     private List<String> often = List.of();
 
     @Option(
             names = "--log",
             paramLabel = "any|machines|raw",
             converter = LogUses.class,
-            description = "Whose the log is: machines', in every seed, or programs' that listen to it (raw), or any of"
-                    + " both, as each seed draws it. Default: any.")
+            description = "How the log is used: by state machines (machines), directly by listeners (raw), or chosen"
+                    + " per seed (any). Default: any.")
     private LogUse logUse = LogUse.ANY;
 
     @Option(
             names = "--only-members",
             paramLabel = "N",
-            description = "To replay a run that was made smaller: no more members than these.")
+            description = "To replay a shrunk run: the maximum number of members.")
     private @Nullable Integer onlyMembers;
 
     @Option(
             names = "--only-faults",
             split = ",",
             paramLabel = "NUMBER",
-            description = "To replay a run that was made smaller: of the faults that the seed plans only these, by"
-                    + " their numbers from 0; or none.")
+            description = "To replay a shrunk run: the planned faults to inject, numbered from 0, or none.")
     private @Nullable List<String> onlyFaults;
 
     @Option(
             names = "--operations",
             paramLabel = "N",
-            description = "To replay a run that was made smaller: clients begin no more operations than these.")
+            description = "To replay a shrunk run: the maximum number of client operations.")
     private @Nullable Integer operations;
 
-    /** Reads whose the log is; {@link Replay} writes it. */
+    /** Parses {@code --log}, in the form that {@link Replay} writes. */
     static final class LogUses implements ITypeConverter<LogUse> {
         @Override
         public LogUse convert(String text) {
             return Arrays.stream(LogUse.values())
                     .filter(use -> Replay.nameOf(use).equals(text))
                     .findFirst()
-                    .orElseThrow(() -> new TypeConversionException("'" + text + "' is none of any, machines and raw"));
+                    .orElseThrow(() -> new TypeConversionException("'" + text + "' is invalid; expected any, machines or raw"));
         }
     }
 
-    /** The simulator's options with these; a value that can't be is wrong usage. */
+    /** Converts to simulator options. An invalid value is a usage error. */
     SimulationOptions options() {
-        check(seconds.compareTo(MAX_SECONDS) <= 0, "--seconds is 0 to 86400, not " + seconds);
-        check(operationsPerSecond >= 1, "--operations-per-second is 1 or more, not " + operationsPerSecond);
+        check(seconds.compareTo(MAX_SECONDS) <= 0, "--seconds must be 0 to 86400, not " + seconds);
+        check(operationsPerSecond >= 1, "--operations-per-second must be 1 or more, not " + operationsPerSecond);
         check(
                 onlyMembers == null || (onlyMembers >= 1 && onlyMembers <= 9),
-                "--only-members is 1 to 9, not " + onlyMembers);
-        check(operations == null || operations >= 0, "--operations is 0 or more, not " + operations);
+                "--only-members must be 1 to 9, not " + onlyMembers);
+        check(operations == null || operations >= 0, "--operations must be 0 or more, not " + operations);
         Set<FaultKind> kinds = kinds("--faults", faults);
         kinds.removeAll(kinds("--without", without));
         PlanLimits plan = new PlanLimits(
@@ -144,7 +143,7 @@ final class RunOptions {
                 .plan(plan);
     }
 
-    /** Numbers of faults mean something for one seed alone. */
+    /** Whether the options require a single seed, because fault numbers are specific to a seed. */
     boolean isOfOneSeed() {
         return onlyFaults != null;
     }
@@ -168,8 +167,8 @@ final class RunOptions {
 
     private CommandLine.ParameterException unknown(String option, String name) {
         String known = Arrays.stream(FaultKind.values()).map(FaultNames::of).collect(Collectors.joining(", "));
-        return misused(option + ": there is no fault '" + name + "'; there are " + known + ", and " + MEMBERSHIP
-                + " for those of the membership (or all, or none, alone)");
+        return misused(option + ": unknown fault '" + name + "'; expected one of: " + known + ", or " + MEMBERSHIP
+                + " for all membership faults (all and none cannot be combined with other names)");
     }
 
     private @Nullable SortedSet<Integer> faultNumbers() {
@@ -181,7 +180,7 @@ final class RunOptions {
             for (String number : onlyFaults) {
                 check(
                         number.matches("\\d{1,9}"),
-                        "--only-faults has numbers from 0, separated by commas, or none, not '" + number + "'");
+                        "--only-faults takes comma-separated numbers from 0, or none, not '" + number + "'");
                 numbers.add(Integer.valueOf(number));
             }
         }

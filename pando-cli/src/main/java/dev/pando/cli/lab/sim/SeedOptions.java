@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Which seeds are run, as options. */
+/** Command-line options that select the seeds to run. */
 final class SeedOptions {
     private static final long DEFAULT_SEEDS = 100;
     private static final BigDecimal MAX_MINUTES = BigDecimal.valueOf(60L * 24 * 365);
@@ -21,27 +21,27 @@ final class SeedOptions {
     @Option(
             names = "--seeds",
             paramLabel = "N",
-            description = "How many seeds are run, one after the other. Default: 100, with --seed 1.")
+            description = "Number of consecutive seeds to run. Default: 100, or 1 if --seed is given.")
     private @Nullable Long seeds;
 
-    @Option(names = "--seed", paramLabel = "S", description = "The first seed; alone, the only one. Default: 1.")
+    @Option(names = "--seed", paramLabel = "S", description = "First seed; on its own, the only seed to run. Default: 1.")
     private @Nullable Long seed;
 
     @Option(
             names = "--minutes",
             paramLabel = "M",
             converter = DecimalConverter.class,
-            description = "Go on to further seeds until this much real time has passed, such as 10 or 0.5, however many"
-                    + " they are.")
+            description = "Keep running seeds for this many minutes of real time, such as 10 or 0.5. Overrides"
+                    + " --seeds.")
     private @Nullable BigDecimal minutes;
 
-    /** Which seeds; what can't be is wrong usage. */
+    /** Returns the selected seeds. An invalid value is a usage error. */
     SeedRange range() {
         if (seeds != null && seeds < 1) {
-            throw misused("--seeds is 1 or more, not " + seeds);
+            throw misused("--seeds must be 1 or more, not " + seeds);
         }
         if (minutes != null && (minutes.signum() == 0 || minutes.compareTo(MAX_MINUTES) > 0)) {
-            throw misused("--minutes is more than 0, and a year at most, not " + minutes);
+            throw misused("--minutes must be more than 0 and at most one year, not " + minutes);
         }
         long first = seed == null ? 1 : seed;
         if (minutes != null) {

@@ -4,11 +4,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which seeds are run.
+ * A range of consecutive seeds.
  *
- * @param first the first; the others follow it
- * @param count how many there are at most
- * @param time how long further ones are begun; null for until there are no more
+ * @param first the first seed
+ * @param count the maximum number of seeds
+ * @param time how long to keep starting new seeds; null for no time limit
  */
 record SeedRange(long first, long count, @Nullable Duration time) {
     boolean isOne() {

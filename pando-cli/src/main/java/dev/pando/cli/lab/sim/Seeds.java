@@ -10,8 +10,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs seeds on several threads, and gives their results in order of seed, whichever ends first. Owns the threads.
- * Seeds are told apart by where they stand in the range, from 0.
+ * Runs seeds on its own worker threads and returns their results in seed order, whichever finishes first. Internally, a
+ * seed is identified by its position in the range, from 0.
  */
 final class Seeds implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
@@ -20,16 +20,16 @@ final class Seeds implements AutoCloseable {
     private final BooleanSupplier mayBegin;
     private final LongFunction<SimulationResult> run;
     private final Map<Long, SimulationResult> ended = new HashMap<>();
-    /** How many have begun: all before this one. */
+    /** The number of seeds started, which is also the position of the next one. */
     private long begun;
-    /** How many were given to the caller: all before this one. */
+    /** The number of results returned, which is also the position of the next one. */
     private long given;
-    /** No more are begun. */
+    /** True once no more seeds will be started. */
     private boolean over;
 
     /**
-     * @param mayBegin is asked before each seed but the first; once it says no, no more are begun
-     * @param run gives a seed's result, on any thread; never throws
+     * @param mayBegin checked before each seed except the first; once it returns false, no more are started
+     * @param run runs a seed, on any thread; must not throw
      */
     Seeds(SeedRange range, int threads, BooleanSupplier mayBegin, LongFunction<SimulationResult> run) {
         this.range = range;
@@ -42,7 +42,7 @@ final class Seeds implements AutoCloseable {
         }
     }
 
-    /** The next seed's result, when it is there; null if there are no more. For one thread. */
+    /** Waits for the next seed's result; returns null if there are no more. Call from one thread only. */
     @Nullable SimulationResult next() throws InterruptedException {
         lock.lock();
         try {
@@ -58,7 +58,7 @@ final class Seeds implements AutoCloseable {
         }
     }
 
-    /** No more seeds are begun. Those under way are let go: nobody asks for their results any more. */
+    /** Stops starting seeds. Running seeds are abandoned and their results ignored. */
     @Override
     public void close() {
         lock.lock();
@@ -82,7 +82,7 @@ final class Seeds implements AutoCloseable {
         }
     }
 
-    /** Which one to run now; -1 for none. */
+    /** Claims the next position to run, or returns -1 if there is none. */
     private long begin() {
         lock.lock();
         try {

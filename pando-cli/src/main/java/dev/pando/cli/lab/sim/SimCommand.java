@@ -27,20 +27,20 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "sim",
         description = {
-            "Runs whole clusters, each in one thread on virtual time, under faults that a seed draws: crashes, cut"
-                    + " networks, broken disks, members that come and go. The same seed gives the same run. After every"
-                    + " step it looks for what must not be, and at the end holds what clients saw against what a correct"
-                    + " cluster can give.",
-            "A seed that breaks something is first made small (less time, fewer members, operations and faults); then"
-                    + " it is shown with the command that replays it.",
-            "It ends with 0 if no seed breaks anything, and with 1 if one does, or if " + CoverageGoals.MANY_SEEDS
-                    + " seeds or more never reach one of the rare situations that they have to.",
-            "With --json each violation is an object on a line of its own as it comes: seed, commit, what, detail,"
-                    + " replay, and the size of the run that is shown: members, faults, operations, virtualSeconds,"
-                    + " shrinkRuns. The last line is the totals: seeds, counting (those that are long and eventful enough"
-                    + " to say something), violations, operations (of clients, that were checked), virtualSeconds,"
-                    + " seconds, virtualPerReal, seedsPerMinute, faults (by kind), reached (rare situations, by name),"
-                    + " neverReached, fingerprint (the same for the same seeds), commit, ok."
+            "Runs deterministic simulations of whole clusters under random faults.",
+            "Each seed simulates one cluster on one thread in virtual time, with crashes, network partitions, disk"
+                    + " failures and membership changes. The same seed always gives the same run. Invariants are"
+                    + " checked after every step, and the client history at the end.",
+            "A failing run is shrunk (less time, fewer members, operations and faults) and printed with the command"
+                    + " that replays it.",
+            "Exits with 0 if all seeds pass. Exits with 1 if a seed fails, or if " + CoverageGoals.MANY_SEEDS
+                    + " or more seeds never reach one of the coverage goals (rare situations that must be tested).",
+            "With --json, each violation is printed as one object per line: seed, commit, what, detail, replay,"
+                    + " members, faults, operations, virtualSeconds, shrinkRuns. The last line has the totals:"
+                    + " seeds, counting (non-trivial seeds: long and eventful enough to be meaningful), violations,"
+                    + " operations (checked client operations), virtualSeconds, seconds, virtualPerReal,"
+                    + " seedsPerMinute, faults (by kind), reached (coverage goals by name), neverReached,"
+                    + " fingerprint (equal for equal seeds), commit, ok."
         })
 public final class SimCommand implements Callable<Integer> {
     private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
@@ -62,24 +62,24 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--threads",
             paramLabel = "T",
-            description = "How many seeds run at the same time. What is found does not depend on it. Default: as many"
-                    + " as there are processors.")
+            description = "Number of seeds to run in parallel. Does not affect the results. Default: the number of"
+                    + " CPUs.")
     private int threads = Runtime.getRuntime().availableProcessors();
 
-    @Option(names = "--keep-going", description = "Go on after a violation. Default: end with the first.")
+    @Option(names = "--keep-going", description = "Continue after a violation. Default: stop at the first.")
     private boolean keepGoing;
 
-    @Option(names = "--no-shrink", description = "Show a seed that breaks something as it is.")
+    @Option(names = "--no-shrink", description = "Report a failing run without shrinking it.")
     private boolean noShrink;
 
     @Option(
             names = "--trace",
             paramLabel = "FILE.html",
-            description = "Draw the run as a space-time picture, for a browser; of a seed that breaks something it is"
-                    + " the run that was made small. Needs one seed.")
+            description = "Write an HTML space-time diagram of the run (of the shrunk run, if it fails). Requires a"
+                    + " single seed.")
     private @Nullable Path trace;
 
-    @Option(names = "--json", description = "Print JSON objects, and show no progress.")
+    @Option(names = "--json", description = "Print JSON objects and show no progress.")
     private boolean json;
 
     public SimCommand(CliContext environment) {
@@ -90,8 +90,8 @@ public final class SimCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         SeedRange range = seeds.range();
         SimulationOptions options = run.options();
-        check(threads >= 1 && threads <= MAX_THREADS, "--threads is 1 to " + MAX_THREADS + ", not " + threads);
-        check(range.isOne() || !run.isOfOneSeed(), "--only-faults needs one seed: give --seed alone");
+        check(threads >= 1 && threads <= MAX_THREADS, "--threads must be 1 to " + MAX_THREADS + ", not " + threads);
+        check(range.isOne() || !run.isOfOneSeed(), "--only-faults requires a single seed: use --seed without --seeds or --minutes");
         Optional<TraceFile> picture = picture(range);
         quietMembers();
         Campaign campaign = new Campaign(
@@ -119,15 +119,15 @@ public final class SimCommand implements Callable<Integer> {
         if (trace == null) {
             return Optional.empty();
         }
-        check(range.isOne(), "--trace needs one seed: give --seed alone");
+        check(range.isOne(), "--trace requires a single seed: use --seed without --seeds or --minutes");
         TraceFile picture = new TraceFile(trace);
         picture.obstacle().ifPresent(obstacle -> check(false, "--trace: " + obstacle));
         return Optional.of(picture);
     }
 
     /**
-     * Members say what befalls them, thousands of times. Loggers read their level when the first of them is made: here,
-     * since several threads that begin with that at once lead to warnings.
+     * Turns off the members' logging, which would print thousands of lines. Loggers read their level when the first one
+     * is created. That is forced here, because concurrent initialization by the worker threads causes warnings.
      */
     private static void quietMembers() {
         if (System.getProperty(LOG_LEVEL) == null) {
@@ -158,18 +158,18 @@ public final class SimCommand implements Callable<Integer> {
             Shrunk shown = findings.get(0).shown();
             SimulationResult drawn = picture.draw(simulator, shown.options(), seed);
             if (drawn.traceHash() != shown.result().traceHash()) {
-                throw new CommandException("seed " + seed + " ran otherwise when it was run once more, to be drawn in "
-                        + picture.file() + ": the simulator is at fault");
+                throw new CommandException("seed " + seed + " behaved differently when rerun to write "
+                        + picture.file() + ": this is a determinism bug in the simulator");
             }
         }
-        environment.err().println("the run is drawn in " + picture.file());
+        environment.err().println("wrote the trace to " + picture.file());
     }
 
     private Optional<String> complaint(Totals totals, CoverageGoals situations) {
         if (!findings.isEmpty()) {
             Finding first = findings.get(0);
             String others = findings.size() == 1 ? "" : " (and %,d more)".formatted(findings.size() - 1);
-            return Optional.of("seed %d breaks %s%s; replay it with %s"
+            return Optional.of("seed %d violates %s%s; replay it with %s"
                     .formatted(first.seed(), first.sentence(), others, first.replay()));
         }
         return situations.complaint(totals);

@@ -7,10 +7,10 @@ import dev.pando.testkit.Violation;
 import dev.pando.testkit.trace.Trace;
 import java.util.TreeMap;
 
-/** The library's simulator, which here never throws. May be used by any thread. */
+/** Wraps the testkit's simulator so that it never throws. Thread-safe. */
 record Simulator(PandoFacade library) {
 
-    /** Runs one seed. If the simulator itself fails, that too has a seed, and is found and replayed by it. */
+    /** Runs one seed. A crash of the simulator itself is reported as a violation, so that it can be replayed too. */
     SimulationResult run(SimulationOptions options, long seed, Trace trace) {
         try {
             return library.simulate(options, seed, trace);

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What many seeds come to. For one thread. */
+/** Accumulates the results of many seeds. Not thread-safe. */
 final class Totals {
     private final SortedMap<String, Long> faults = new TreeMap<>();
     private final SortedMap<String, Long> reached = new TreeMap<>();
@@ -33,7 +33,7 @@ final class Totals {
         return seeds;
     }
 
-    /** How many of the seeds say something, see {@link SimulationResult#counts}. */
+    /** The number of non-trivial seeds; see {@link SimulationResult#counts}. */
     long counting() {
         return counting;
     }
@@ -42,7 +42,7 @@ final class Totals {
         return violations;
     }
 
-    /** Of clients, that have ended with a known outcome. */
+    /** The number of client operations that completed with a known outcome. */
     long operations() {
         return operations;
     }
@@ -51,22 +51,22 @@ final class Totals {
         return seconds(virtualNanos);
     }
 
-    /** Of all that happened in all runs, in order of seed: the same on every machine, and every version of Java. */
+    /** A hash of all events of all runs, in seed order. It is the same on every host and Java version. */
     String fingerprint() {
         return String.format(Locale.ROOT, "%016x", fingerprint);
     }
 
-    /** How often each kind came about. */
+    /** How often each kind of fault was injected. */
     SortedMap<String, Long> faults() {
         return faults;
     }
 
-    /** How often each rare situation was reached, 0 included. */
+    /** How often each coverage goal was reached, including zero counts. */
     SortedMap<String, Long> reached() {
         return reached;
     }
 
-    /** To the millisecond. */
+    /** Converts to seconds, with millisecond precision. */
     static double seconds(long nanos) {
         return Duration.ofNanos(nanos).toMillis() / 1000.0;
     }

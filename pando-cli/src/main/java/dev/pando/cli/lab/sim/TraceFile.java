@@ -12,25 +12,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A run as a space-time picture in a file. */
+/** The HTML file to which {@code --trace} writes a run's space-time diagram. */
 record TraceFile(Path file) {
 
-    /** Why it can't be written, as far as can be told before there is anything to write; empty if it seems it can. */
+    /** Checks in advance whether the file can be written. Returns the problem, or empty if none is apparent. */
     Optional<String> obstacle() {
         Path folder = file.toAbsolutePath().getParent();
         if (Files.isDirectory(file)) {
-            return Optional.of(file + " is a directory; give a file");
+            return Optional.of(file + " is a directory; specify a file");
         }
         if (Files.exists(file)) {
-            return Files.isWritable(file) ? Optional.empty() : Optional.of(file + " may not be written");
+            return Files.isWritable(file) ? Optional.empty() : Optional.of(file + " is not writable");
         }
         if (folder == null || !Files.isDirectory(folder)) {
-            return Optional.of("there is no folder " + folder + " for " + file.getFileName() + "; make it first");
+            return Optional.of("directory " + folder + " does not exist; create it to write " + file.getFileName());
         }
-        return Files.isWritable(folder) ? Optional.empty() : Optional.of(folder + " may not be written to");
+        return Files.isWritable(folder) ? Optional.empty() : Optional.of(folder + " is not writable");
     }
 
-    /** Runs a seed once more, and draws what happens; gives back how it went. */
+    /** Reruns a seed with tracing, writes the diagram and returns the run's result. */
     SimulationResult draw(Simulator simulator, SimulationOptions options, long seed) throws IOException {
         TraceRecorder recorder = new TraceRecorder();
         SimulationResult result = simulator.run(options, seed, recorder);

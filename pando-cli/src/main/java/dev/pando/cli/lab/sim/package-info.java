@@ -1,6 +1,6 @@
 /**
- * {@code pando sim}: whole clusters under faults, one for each seed, looked over for what must not be. {@link
- * dev.pando.cli.sim.Campaign} runs the seeds; the simulator itself is {@code pando-testkit}.
+ * {@code pando sim} and {@code pando explore}: deterministic simulation of clusters under faults, and model checking of
+ * the Raft core. {@link dev.pando.cli.lab.sim.Campaign} runs the seeds; the simulator is in {@code pando-testkit}.
  */
 @NullMarked
 package dev.pando.cli.lab.sim;

@@ -1,4 +1,4 @@
-/* Has a program's wall clock be wrong, by so many seconds as a file says at the moment. Monotonic time stays as it is. */
+/* Preloaded library that shifts a process's wall clock by the seconds stored in a file. Monotonic time is unchanged. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>

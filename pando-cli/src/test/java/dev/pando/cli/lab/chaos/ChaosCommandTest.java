@@ -138,21 +138,21 @@ final class ChaosCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--minutes 0         | --minutes is 0.05 to 1440, not 0",
-                "--minutes 2000      | --minutes is 0.05 to 1440, not 2000",
+                "--minutes 0         | --minutes must be 0.05 to 1440, not 0",
+                "--minutes 2000      | --minutes must be 0.05 to 1440, not 2000",
                 "--minutes x         | 'x' is not a number such as 30 or 2.5",
-                "--members 2         | --members is 3 to 5, not 2",
-                "--members 6         | --members is 3 to 5, not 6",
-                "--clients 0         | --clients is 1 to 100, not 0",
-                "--workload queue    | --workload is map or log, not 'queue'",
-                "--workload log --minutes 60 | --workload log keeps all appends, 1000000 at most, not 1080000",
-                "--workload log --reads local | --reads is for --workload map",
-                "--keys 0            | --keys is 1 to 10000, not 0",
-                "--operations-per-second 5 | --operations-per-second is 20 to 10000, not 5",
-                "--faults kill,boom  | there is no fault 'boom'; there are kill, pause, restart, membership, replace, partition, slow, full-disk, clock-jump, authority",
+                "--members 2         | --members must be 3 to 5, not 2",
+                "--members 6         | --members must be 3 to 5, not 6",
+                "--clients 0         | --clients must be 1 to 100, not 0",
+                "--workload queue    | --workload must be map or log, not 'queue'",
+                "--workload log --minutes 60 | --workload log supports at most 1000000 appends, not 1080000",
+                "--workload log --reads local | --reads applies only to --workload map",
+                "--keys 0            | --keys must be 1 to 10000, not 0",
+                "--operations-per-second 5 | --operations-per-second must be 20 to 10000, not 5",
+                "--faults kill,boom  | unknown fault 'boom'; expected one of: kill, pause, restart, membership, replace, partition, slow, full-disk, clock-jump, authority",
                 "--reads eventual    | 'eventual' is none of linearizable, lease and local",
                 "--election-timeout 1ms | An election timeout is 50 ms to 1 min, not 1 ms",
-                "--network pigeons   | --network is namespaces, relay or auto, not 'pigeons'"
+                "--network pigeons   | --network must be namespaces, relay or auto, not 'pigeons'"
             })
     void whatMakesNoSenseIsRefusedBeforeAnythingStarts(String options, String message) {
         List<String> arguments = new ArrayList<>(List.of("chaos"));
@@ -167,6 +167,6 @@ final class ChaosCommandTest {
         String nowhere = folder.resolve("no/such/folder").toString();
 
         assertThat(cli.run("chaos", "--network", "relay", "--history", nowhere)).isEqualTo(1);
-        assertThat(cli.err()).contains("--history " + nowhere + ": there is no such folder");
+        assertThat(cli.err()).contains("--history " + nowhere + ": the directory does not exist");
     }
 }

@@ -50,7 +50,7 @@ final class LogCheckerTest {
         List<CommittedWrite> all = reading("all", "0 1 2").entries();
 
         assertThat(judge(new ObservedLog("a", all.subList(1, 3), null), new ObservedLog("b", all, "it was closed")))
-                .containsExactly("a: entry 2 came after 0", "b: nothing came after entry 3: it was closed");
+                .containsExactly("a: entry 2 came after 0", "b: reading stopped after entry 3: it was closed");
     }
 
     @Test

@@ -117,7 +117,7 @@ final class MapCheckerTest {
         unknown(Kind.PUT, 0, 10, NOTHING, 2);
         read(20, 30, 2, 101);
 
-        assertThat(MapChecker.of(calls).violations()).containsExactly("version 101 of key k is that of 1 and of 2");
+        assertThat(MapChecker.of(calls).violations()).containsExactly("version 101 of key k was reported for two values, 1 and 2");
     }
 
     @Test
@@ -136,7 +136,7 @@ final class MapCheckerTest {
 
         assertThat(MapChecker.of(calls).violations())
                 .containsExactly(
-                        "client 3's compare-and-set of key k to 2 was refused, although the key held what it expected");
+                        "client 3's compare-and-set of key k to 2 was rejected, although the key held the expected value");
     }
 
     @Test
@@ -144,7 +144,7 @@ final class MapCheckerTest {
         cas(0, 10, NOTHING, 1, 0, Outcome.FAIL);
         assertThat(MapChecker.of(calls).violations())
                 .containsExactly(
-                        "client 3's compare-and-set of key k to 1 was refused, although the key held what it expected");
+                        "client 3's compare-and-set of key k to 1 was rejected, although the key held the expected value");
 
         calls.clear();
         put(0, 10, 1, 101);

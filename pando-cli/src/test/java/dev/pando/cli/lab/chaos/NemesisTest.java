@@ -45,7 +45,7 @@ final class NemesisTest {
 
             assertThatThrownBy(() -> nemesis(cluster, member::kill).run(soon(), part -> {}))
                     .isInstanceOf(CommandException.class)
-                    .hasMessageContaining("has ended, and nobody had it end");
+                    .hasMessageContaining("exited unexpectedly");
         }
     }
 

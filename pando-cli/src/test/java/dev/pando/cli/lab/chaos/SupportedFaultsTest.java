@@ -36,13 +36,13 @@ final class SupportedFaultsTest {
                         FaultKind.SLOW);
         assertThat(repertoire.leftOut())
                 .containsExactly(
-                        "full-disk (only members in namespaces have disks of their own)",
-                        "clock-jump (it takes a C compiler, cc, and programs that load its libraries)",
-                        "authority (there are no certificates without --tls)");
+                        "full-disk (requires --network namespaces)",
+                        "clock-jump (requires a C compiler (cc) and LD_PRELOAD support)",
+                        "authority (requires --tls)");
     }
 
     @Test
     void aRelayCanNotPartWhoSpeaksTls() {
-        assertThat(ofRelays(true).leftOut()).contains("partition (with TLS a relay does not see who calls)");
+        assertThat(ofRelays(true).leftOut()).contains("partition (the relay cannot identify callers over TLS)");
     }
 }

@@ -28,7 +28,7 @@ final class DemoCommandTest {
 
         assertThat(cli.out()).isEmpty();
         assertThat(cli.err())
-                .isEqualTo("pando demo: line 2 has more than the 10 bytes that an entry may have; raise the bound with"
+                .isEqualTo("pando demo: line 2 has more than the 10 bytes that an entry may have; raise the limit with"
                         + " --max-entry, up to 64MiB\n");
     }
 
@@ -53,27 +53,27 @@ final class DemoCommandTest {
 
         assertThat(cli.err())
                 .isEqualTo(
-                        "pando demo: Invalid value for option '--scenario': 'grow' is no scenario; there are default,"
+                        "pando demo: Invalid value for option '--scenario': unknown scenario 'grow'; expected one of: default,"
                                 + " grow-shrink, rolling-restart, replace, one-two-one; `pando demo --help` lists what there is.\n");
     }
 
     @Test
     void whatMakesNoSenseWithAScenarioIsNamed() {
         assertThat(cli.run("demo", "--scenario", "replace", "--members", "2")).isEqualTo(2);
-        assertThat(cli.err()).startsWith("pando demo: --members is 3 to 9 with --scenario replace, not 2;");
+        assertThat(cli.err()).startsWith("pando demo: --members must be 3 to 9 with --scenario replace, not 2;");
 
         assertThat(cli.run("demo", "--scenario", "one-two-one", "--members", "3"))
                 .isEqualTo(2);
-        assertThat(cli.err()).startsWith("pando demo: --members is 2 with --scenario one-two-one, not 3;");
+        assertThat(cli.err()).startsWith("pando demo: --members must be 2 with --scenario one-two-one, not 3;");
 
         assertThat(cli.run("demo", "--rounds", "2")).isEqualTo(2);
-        assertThat(cli.err()).startsWith("pando demo: --rounds is for another --scenario than default;");
+        assertThat(cli.err()).startsWith("pando demo: --rounds requires a --scenario other than default;");
     }
 
     @Test
     void aScenarioNeedsALineToAppend() {
         assertThat(cli.run("demo", "--scenario", "replace", "--lines", "0")).isEqualTo(1);
 
-        assertThat(cli.err()).isEqualTo("pando demo: the input has no lines; a scenario needs one or more to append\n");
+        assertThat(cli.err()).isEqualTo("pando demo: the input is empty; this scenario needs at least one line to append\n");
     }
 }

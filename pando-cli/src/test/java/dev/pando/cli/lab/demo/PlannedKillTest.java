@@ -50,10 +50,10 @@ final class PlannedKillTest {
     @Test
     void peopleAreToldWhatIsPlanned() {
         assertThat(new PlannedKill(Step.LET_IN, 12, false, true, true))
-                .hasToString("the seed leaves; the joiner is killed 12 ms after the joiner was let in,"
-                        + " and what it had begun is given up");
+                .hasToString("the seed leaves; the joiner is killed 12 ms after the joiner was added to the cluster,"
+                        + " and its membership change is abandoned");
         assertThat(new PlannedKill(Step.ASKED, 3, true, false, false))
-                .hasToString("the joiner leaves; the seed is killed 3 ms after it was asked to leave");
+                .hasToString("the joiner leaves; the seed is killed 3 ms after the leave was requested");
     }
 
     private static PlannedKill kill(Step step, boolean isOfSeed, boolean seedLeaves) {

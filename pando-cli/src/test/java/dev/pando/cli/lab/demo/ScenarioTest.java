@@ -85,9 +85,9 @@ final class ScenarioTest {
             assertThatThrownBy(run::run)
                     .isInstanceOf(CommandException.class)
                     .message()
-                    .matches("grow-shrink with seed 7, round 1: waited 0 s in vain until the leader finds just"
+                    .matches("grow-shrink with seed 7, round 1: timed out after 0 s waiting until the members are exactly"
                             + " \\[member 1 \\(1a2b3c4d, 127.0.0.1:4711\\), member 2 \\(1a2b3c4d, 127.0.0.1:4711\\)\\],"
-                            + " each of them a voter with the first \\d+ entries; it finds 1a2b3c4d leader ok up to \\d+,"
+                            + " all voters with the first \\d+ entries; the leader reports 1a2b3c4d leader ok up to \\d+,"
                             + " 5e6f7a8b voter unreachable up to -1");
         }
     }

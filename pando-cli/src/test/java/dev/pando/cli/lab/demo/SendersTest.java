@@ -78,7 +78,7 @@ final class SendersTest {
 
             assertThatThrownBy(() -> senders.awaitEachAnswered(Duration.ofMillis(5)))
                     .isInstanceOf(CommandException.class)
-                    .hasMessage("waited 0 s in vain until each sender is answered");
+                    .hasMessage("timed out after 0 s waiting until every sender has received an acknowledgement");
         }
         RateLimiter pace = new RateLimiter(1000, System::nanoTime);
         try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(2), pace, count -> {})) {
@@ -132,7 +132,7 @@ final class SendersTest {
 
         assertThatThrownBy(() -> acknowledgements.awaitCount(2, Duration.ofMillis(5)))
                 .isInstanceOf(CommandException.class)
-                .hasMessage("no append was acknowledged for 0 s, after 1 that were");
+                .hasMessage("no append was acknowledged for 0 s (1 acknowledged so far)");
         assertThatThrownBy(() -> acknowledgements.awaitFirstSinceMark(Duration.ofMillis(5)))
                 .isInstanceOf(CommandException.class);
     }

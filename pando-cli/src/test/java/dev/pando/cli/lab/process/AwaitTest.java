@@ -35,6 +35,6 @@ final class AwaitTest {
                         Duration.ofMillis(1),
                         () -> looks.incrementAndGet() == 0))
                 .isInstanceOf(CommandException.class)
-                .hasMessage("waited 0 s in vain until member 3 is a voter; it was looked for true");
+                .hasMessage("timed out after 0 s waiting until member 3 is a voter; it was looked for true");
     }
 }

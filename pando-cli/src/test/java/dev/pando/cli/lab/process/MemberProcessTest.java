@@ -64,7 +64,7 @@ final class MemberProcessTest {
 
         assertThatThrownBy(() -> member.usage())
                 .isInstanceOf(CommandException.class)
-                .hasMessage("member 7 did not say what it has used: pando start: Port 10240 is in use; give another.");
+                .hasMessage("member 7 did not report its resource usage: pando start: Port 10240 is in use; give another.");
     }
 
     @Test
@@ -106,7 +106,7 @@ final class MemberProcessTest {
 
         assertThatThrownBy(() -> member.awaitUp(LIMIT))
                 .isInstanceOf(CommandException.class)
-                .hasMessage("member 7 did not come up: pando start: Port 10240 is in use; give another.");
+                .hasMessage("member 7 failed to start: pando start: Port 10240 is in use; give another.");
     }
 
     @Test
@@ -115,7 +115,7 @@ final class MemberProcessTest {
 
         assertThatThrownBy(() -> member.awaitUp(LIMIT))
                 .isInstanceOf(CommandException.class)
-                .hasMessageStartingWith("member 7 did not come up: it ");
+                .hasMessageStartingWith("member 7 failed to start: exit code ");
     }
 
     @Test
@@ -124,7 +124,7 @@ final class MemberProcessTest {
 
         assertThatThrownBy(() -> member.awaitUp(Duration.ofMillis(1)))
                 .isInstanceOf(CommandException.class)
-                .hasMessage("member 7 was not up within 0 s");
+                .hasMessage("member 7 did not start within 0 s");
     }
 
     private void launch(String script) throws Exception {

@@ -29,6 +29,6 @@ class ExploreCommandTest {
     @Test
     void anUnknownBoundIsRefusedWithThoseThatThereAre() {
         assertThat(cli.run("explore", "nonsense")).isEqualTo(2);
-        assertThat(cli.err()).contains("There is no bound nonsense, but [repetition, pre-votes");
+        assertThat(cli.err()).contains("unknown bound 'nonsense'; expected one of: [repetition, pre-votes");
     }
 }

@@ -107,7 +107,7 @@ final class SimCommandTest {
                         """.formatted(replay));
         assertThat(cli.out()).contains("\nviolations      1\n").endsWith("\nresult          FAILED\n");
         assertThat(cli.err())
-                .isEqualTo("pando sim: seed 5 breaks log matching: members 0 and 1 differ at index 7; replay it with "
+                .isEqualTo("pando sim: seed 5 violates log matching: members 0 and 1 differ at index 7; replay it with "
                         + replay + "\n");
     }
 
@@ -151,7 +151,7 @@ final class SimCommandTest {
         assertThat(lines.get(3).path("seeds").asInt()).isEqualTo(100);
         assertThat(lines.get(3).path("violations").asInt()).isEqualTo(3);
         assertThat(lines.get(3).path("ok").asBoolean()).isFalse();
-        assertThat(cli.err()).contains("seed 2 breaks log matching", "(and 2 more)");
+        assertThat(cli.err()).contains("seed 2 violates log matching", "(and 2 more)");
     }
 
     @ParameterizedTest
@@ -255,7 +255,7 @@ final class SimCommandTest {
 
         assertThat(Files.readString(file)).contains("machine-of-6", "./pando sim --seed 6 --no-shrink");
         assertThat(cli.out()).hasLineCount(1);
-        assertThat(cli.err()).isEqualTo("the run is drawn in " + file + "\n");
+        assertThat(cli.err()).isEqualTo("wrote the trace to " + file + "\n");
     }
 
     @Test
@@ -277,52 +277,52 @@ final class SimCommandTest {
 
         assertThat(run("--seed 6 --trace " + folder.resolve("run.html"))).isEqualTo(1);
 
-        assertThat(cli.err()).startsWith("pando sim: seed 6 ran otherwise when it was run once more");
+        assertThat(cli.err()).startsWith("pando sim: seed 6 behaved differently when rerun");
     }
 
     @Test
     void aPictureThatCannotBeWrittenIsRefusedBeforeAnythingIsRun() {
-        assertRefused("--seed 1 --trace " + folder.resolve("none/run.html"), "there is no folder");
-        assertRefused("--seed 1 --trace " + folder, "is a directory; give a file");
-        assertRefused("--trace run.html", "--trace needs one seed");
-        assertRefused("--seeds 2 --seed 1 --trace run.html", "--trace needs one seed");
-        assertRefused("--seed 1 --minutes 1 --trace run.html", "--trace needs one seed");
+        assertRefused("--seed 1 --trace " + folder.resolve("none/run.html"), "there is not a directory");
+        assertRefused("--seed 1 --trace " + folder, "is a directory; specify a file");
+        assertRefused("--trace run.html", "--trace requires a single seed");
+        assertRefused("--seeds 2 --seed 1 --trace run.html", "--trace requires a single seed");
+        assertRefused("--seed 1 --minutes 1 --trace run.html", "--trace requires a single seed");
     }
 
     @Test
     void wrongOptionsAreRefusedBeforeAnythingIsRun() {
-        assertRefused("--seeds 0", "--seeds is 1 or more, not 0");
-        assertRefused("--seeds -5", "--seeds is 1 or more, not -5");
+        assertRefused("--seeds 0", "--seeds must be 1 or more, not 0");
+        assertRefused("--seeds -5", "--seeds must be 1 or more, not -5");
         assertRefused("--seed abc", "'abc' is not a long");
-        assertRefused("--minutes 0", "--minutes is more than 0");
+        assertRefused("--minutes 0", "--minutes must be more than 0");
         assertRefused("--minutes x", "'x' is not a number such as 30 or 2.5");
-        assertRefused("--minutes 999999999", "--minutes is more than 0, and a year at most");
-        assertRefused("--members 0", "'0' is not a number of members such as 3, or 1-5, from 1 to 9");
-        assertRefused("--members 10", "'10' is not a number of members");
-        assertRefused("--members 5-3", "'5-3' goes down");
-        assertRefused("--members 1-", "'1-' is not a number of members");
+        assertRefused("--minutes 999999999", "--minutes must be more than 0 and at most one year");
+        assertRefused("--members 0", "'0' is not a member count or range from 1 to 9, such as 3 or 1-5");
+        assertRefused("--members 10", "'10' is not a member count");
+        assertRefused("--members 5-3", "'5-3' is a descending range");
+        assertRefused("--members 1-", "'1-' is not a member count");
         assertRefused("--seconds -1", "'-1' is not a number such as 30 or 2.5");
-        assertRefused("--seconds 86401", "--seconds is 0 to 86400, not 86401");
-        assertRefused("--operations-per-second 0", "--operations-per-second is 1 or more, not 0");
-        assertRefused("--log mine", "'mine' is none of any, machines and raw");
-        assertRefused("--only-members 0", "--only-members is 1 to 9, not 0");
-        assertRefused("--operations -1", "--operations is 0 or more, not -1");
-        assertRefused("--threads 0", "--threads is 1 to 1024, not 0");
-        assertRefused("--only-faults 1", "--only-faults needs one seed");
-        assertRefused("--seed 1 --only-faults x", "--only-faults has numbers from 0");
-        assertRefused("--seed 1 --only-faults -1", "--only-faults has numbers from 0");
+        assertRefused("--seconds 86401", "--seconds must be 0 to 86400, not 86401");
+        assertRefused("--operations-per-second 0", "--operations-per-second must be 1 or more, not 0");
+        assertRefused("--log mine", "'mine' is invalid; expected any, machines or raw");
+        assertRefused("--only-members 0", "--only-members must be 1 to 9, not 0");
+        assertRefused("--operations -1", "--operations must be 0 or more, not -1");
+        assertRefused("--threads 0", "--threads must be 1 to 1024, not 0");
+        assertRefused("--only-faults 1", "--only-faults requires a single seed");
+        assertRefused("--seed 1 --only-faults x", "--only-faults takes comma-separated numbers from 0");
+        assertRefused("--seed 1 --only-faults -1", "--only-faults takes comma-separated numbers from 0");
         assertRefused("--faults", "--faults");
         assertRefused("--explain", "--explain");
     }
 
     @Test
     void aFaultThatDoesNotExistListsThoseThatDo() {
-        assertRefused("--faults crash,crush", "--faults: there is no fault 'crush'; there are crash, crash-in-write,");
-        assertRefused("--faults crash,none", "there is no fault 'none'");
-        assertRefused("--without CRASH", "--without: there is no fault 'CRASH'; there are ");
+        assertRefused("--faults crash,crush", "--faults: unknown fault 'crush'; expected one of: crash, crash-in-write,");
+        assertRefused("--faults crash,none", "unknown fault 'none'");
+        assertRefused("--without CRASH", "--without: unknown fault 'CRASH'; expected one of: ");
         assertThat(cli.err())
                 .contains(
-                        ", wipe, transfer, remove, remove-dead, reconfigure, replace, move, crash-in-install, and membership for those of the membership (or all, or none, alone)");
+                        ", wipe, transfer, remove, remove-dead, reconfigure, replace, move, crash-in-install, or membership for all membership faults (all and none cannot be combined with other names)");
     }
 
     private void assertRefused(String arguments, String because) {

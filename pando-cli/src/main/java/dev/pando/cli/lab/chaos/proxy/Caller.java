@@ -4,16 +4,16 @@ import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has made a connection, as its greeting says.
+ * The initiator of a connection, as identified by its handshake.
  *
- * @param member null for whoever does not say that it is a member: clients, but also a member that has not joined yet, or
- *     asks whether another one is at its address
+ * @param member the member id, or null if the caller sent none: a client, a member that has not joined yet, or a member
+ *     probing whether another one is at its address
  */
 public record Caller(@Nullable MemberId member) {
-    /** All who are no members. */
+    /** Any caller that does not identify itself as a member. */
     public static final Caller CLIENT = new Caller(null);
 
-    /** @param id all digits of its identity, as it says when it is up */
+    /** @param id the full member id, as the member reports it at startup */
     public static Caller member(String id) {
         return new Caller(MemberId.parse(id));
     }

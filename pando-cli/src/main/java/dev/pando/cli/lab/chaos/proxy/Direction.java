@@ -1,9 +1,9 @@
 package dev.pando.cli.lab.chaos.proxy;
 
-/** Where bytes go on a connection, whoever has made it. */
+/** The direction of traffic on a proxied connection. */
 public enum Direction {
-    /** To the member that the relay stands before. */
+    /** From the caller to the member behind the proxy. */
     TO_MEMBER,
-    /** From that member to who has called it. */
+    /** From the member behind the proxy to the caller. */
     FROM_MEMBER
 }

@@ -19,14 +19,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before a member, which advertises the relay's address: whoever calls the member reaches it through here, and
- * meets the faults that the network is to have. What a pair of members say to each other goes over connections that
- * either of them has made: to part them, both of their relays have to hold back the other one.
+ * A TCP proxy that injects network faults in front of one member, which advertises the proxy's address. Either of two
+ * members may open a connection to the other, so partitioning them requires a hold at both proxies.
  *
- * <p>A fault concerns what goes on after the call that makes it has returned, on connections that are there and on new
- * ones. Bytes, the end of what one side says, and resets are all subject to it. One daemon thread forwards everything;
- * all methods may be called by any. Should that thread fail, for want of sockets perhaps, it resets all connections, and
- * all methods but {@link #close} and {@link #address} throw an {@link IllegalStateException}.
+ * <p>A fault applies from when its method returns, to existing and new connections, and affects data, end of stream and
+ * resets alike. One daemon thread forwards all traffic; any thread may call the methods. If the forwarding thread
+ * fails, for example by running out of sockets, it resets all connections, and every method except {@link #close} and
+ * {@link #address} throws {@link IllegalStateException}.
  */
 public final class FaultProxy implements AutoCloseable {
     private static final int BACKLOG = 256;
@@ -37,24 +36,24 @@ public final class FaultProxy implements AutoCloseable {
     private final int port;
     private final Thread thread;
 
-    /** Guards all that follows. Fair, since the thread asks for it again at once where much is to be forwarded. */
+    /** Guards the fields below. Fair, because under heavy traffic the forwarding thread reacquires it immediately. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
     private final Faults faults;
     private final Set<ProxiedConnection> connections = new LinkedHashSet<>();
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(READ_BYTES);
-    /** Null while nobody is there. */
+    /** The member's address; null until {@link #forwardTo} is called. */
     private @Nullable InetSocketAddress member;
 
     private boolean isClosed;
-    /** Why it has closed by itself; null if it has not. */
+    /** The error that stopped the forwarding thread, or null. */
     private @Nullable Throwable failure;
 
     /**
-     * Listens on a free port of loopback.
+     * Listens on a free loopback port.
      *
-     * @param random of the jitter of delays
-     * @throws IOException if it can't
+     * @param random the random source for jitter and loss
+     * @throws IOException if the port cannot be opened
      */
     public FaultProxy(Random random) throws IOException {
         faults = new Faults(random);
@@ -69,16 +68,16 @@ public final class FaultProxy implements AutoCloseable {
         thread.start();
     }
 
-    /** Where the member is to be called. Never changes. */
+    /** The proxy's address, which the member advertises. Never changes. */
     public String address() {
         return "127.0.0.1:" + port;
     }
 
     /**
-     * From now on connections are forwarded there; those that are there already stay where they are. Before the first call,
-     * and whenever nobody listens there, connections are reset as soon as they are made.
+     * Forwards new connections to this address; existing ones are unaffected. Before the first call, and while nothing
+     * listens at the address, new connections are reset immediately.
      *
-     * @param privateAddress where the member listens
+     * @param privateAddress the member's listen address
      */
     public void forwardTo(String privateAddress) {
         Address parsed = Address.parse(privateAddress);
@@ -87,36 +86,36 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Holds back what goes in a direction, as if every packet got lost; the connections stay. TCP tells a sender when too
-     * much is held back: it can't send more then.
+     * Holds back traffic in one direction, as if every packet were lost. Connections stay open. Once the buffers are
+     * full, TCP flow control blocks the sender.
      */
     public void hold(Caller caller, Direction direction) {
         change(() -> faults.hold(caller, direction));
     }
 
-    /** What was held back goes on. */
+    /** Ends a hold and delivers the traffic that was held back. */
     public void release(Caller caller, Direction direction) {
         change(() -> faults.release(caller, direction));
     }
 
     /**
-     * Delays everything that comes from now on, in both directions. The order within a direction of a connection stays.
-     * Connections are made without delay. At most {@value Flow#MAX_BYTES} bytes are under way at once in each direction
-     * of a connection.
+     * Delays all further traffic in both directions, preserving its order. Connection setup is not delayed. At most
+     * {@value Flow#MAX_BYTES} bytes are in flight in each direction of a connection.
      *
-     * @param delay 0 for none any more
-     * @param jitter how much longer it may take, drawn anew for whatever comes at once
-     * @param lossPercent so much of it comes 200 ms later still, with all that follows, as TCP sends again what was lost
-     * @throws IllegalArgumentException if a time is negative, or the share no percentage
+     * @param delay the base delay; zero for none
+     * @param jitter the maximum additional delay, chosen randomly for each read
+     * @param lossPercent the percentage of reads that are delayed by another 200 ms, together with all later data, to
+     *     simulate TCP retransmission
+     * @throws IllegalArgumentException if a duration is negative or the percentage is not 0 to 100
      */
     public void delay(Duration delay, Duration jitter, int lossPercent) {
         change(() -> faults.delay(delay, jitter, lossPercent));
     }
 
     /**
-     * Resets all connections that the caller has made, whether held back or not. It can connect again at once.
+     * Resets all of the caller's connections, whether held or not. The caller may reconnect immediately.
      *
-     * @return how many there were
+     * @return the number of connections reset
      */
     public int cut(Caller caller) throws IOException {
         lock.lock();
@@ -129,14 +128,14 @@ public final class FaultProxy implements AutoCloseable {
                 }
             }
             connections.removeIf(connection -> !connection.isOpen());
-            selector.wakeup(); // which only then gives their sockets up
+            selector.wakeup(); // the sockets are only released by the next select
             return before - connections.size();
         } finally {
             lock.unlock();
         }
     }
 
-    /** How many connections are being forwarded. */
+    /** The number of connections being forwarded. */
     public int connections() {
         lock.lock();
         try {
@@ -147,7 +146,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** Resets all connections, and returns when its thread has ended; an interrupt ends the wait, and stays set. */
+    /** Resets all connections and waits for the forwarding thread. An interrupt ends the wait and stays set. */
     @Override
     public void close() {
         lock.lock();
@@ -164,7 +163,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** @throws IllegalStateException if it has failed */
+    /** @throws IllegalStateException if the proxy has failed */
     private void change(Runnable change) {
         lock.lock();
         try {
@@ -178,7 +177,7 @@ public final class FaultProxy implements AutoCloseable {
 
     private void checkNotFailed() {
         if (failure != null) {
-            throw new IllegalStateException("The relay at " + address() + " has failed.", failure);
+            throw new IllegalStateException("The proxy at " + address() + " has failed.", failure);
         }
     }
 
@@ -241,7 +240,7 @@ public final class FaultProxy implements AutoCloseable {
 
     private void accept() throws IOException {
         SocketChannel caller = server.accept();
-        if (caller == null) { // it has gone away again
+        if (caller == null) { // the caller has already disconnected
             return;
         }
         if (member == null) {
@@ -255,7 +254,7 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** @return for how many ms nothing is due; 0 if nothing ever is */
+    /** @return milliseconds until more data is due; 0 if none is pending */
     private long forward() throws IOException {
         long nowNs = System.nanoTime();
         long dueInNs = Long.MAX_VALUE;

@@ -5,9 +5,9 @@ import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
 
-/** What a relay does to the bytes that it forwards. Not thread-safe. */
+/** The holds and delays that a proxy currently applies. Not thread-safe. */
 final class Faults {
-    /** After which TCP sends again what was lost, at the least. */
+    /** TCP's minimum retransmission timeout. */
     private static final long SENT_AGAIN_NS = 200_000_000;
 
     private final Random random;
@@ -16,7 +16,7 @@ final class Faults {
     private long jitterNs;
     private int lossPercent;
 
-    /** @param random of the jitter */
+    /** @param random the random source for jitter and loss */
     Faults(Random random) {
         this.random = random;
     }
@@ -35,10 +35,10 @@ final class Faults {
         return holds.contains(new Hold(caller, direction));
     }
 
-    /** @throws IllegalArgumentException if a time is negative, or the share no percentage */
+    /** @throws IllegalArgumentException if a duration is negative or the percentage is not 0 to 100 */
     void delay(Duration delay, Duration jitter, int lossPercent) {
         if (delay.isNegative() || jitter.isNegative() || lossPercent < 0 || lossPercent > 100) {
-            throw new IllegalArgumentException("Nothing is delayed by %s and up to %s more, and %d %% of it lost."
+            throw new IllegalArgumentException("Invalid delay %s, jitter %s or loss percentage %d."
                     .formatted(delay, jitter, lossPercent));
         }
         delayNs = delay.toNanos();
@@ -46,7 +46,7 @@ final class Faults {
         this.lossPercent = lossPercent;
     }
 
-    /** For how long bytes are kept that come now: drawn anew each time. */
+    /** Picks a random delay for data that arrives now. */
     long nextDelayNs() {
         long late = random.nextInt(100) < lossPercent ? SENT_AGAIN_NS : 0;
         return delayNs + late + (jitterNs == 0 ? 0 : random.nextLong(jitterNs + 1));

@@ -8,27 +8,27 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * One direction of a connection: what was read at its source and is not written to its target yet, and how the source
- * has ended, which comes after everything else. Never blocks. Not thread-safe.
+ * One direction of a proxied connection. Buffers data read from the source until it is written to the target, and
+ * passes on the source's close or reset after all data. Never blocks. Not thread-safe.
  */
 final class Flow {
-    /** What it keeps at most; the source's TCP has to keep what goes beyond that. */
+    /** The buffer limit. Beyond it, TCP flow control pushes back on the source. */
     static final int MAX_BYTES = 256 << 10;
 
     private final SocketChannel source;
     private final SocketChannel target;
     private final Deque<Piece> pieces = new ArrayDeque<>();
-    /** In all pieces, for those half written the whole of them. */
+    /** The total size of all chunks, counting partly written chunks in full. */
     private int bytes;
 
     private End end = End.NOT_YET;
-    /** When the last that has come may go on, its end included; only grows, which keeps the order. */
+    /** When the latest data or the end of stream is due. Never decreases, which preserves order. */
     private long lastDueNs = System.nanoTime();
 
     private boolean isTargetFull;
     private boolean isOver;
 
-    /** How the source has ended. */
+    /** How the source's stream ended. */
     private enum End {
         NOT_YET,
         IN_GOOD_ORDER,
@@ -42,16 +42,16 @@ final class Flow {
         this.target = target;
     }
 
-    /** Whether there is room for more, and more may come. */
+    /** Whether the buffer has space and the source may send more. */
     boolean wantsMore() {
         return !isOver && end == End.NOT_YET && bytes < MAX_BYTES;
     }
 
     /**
-     * Takes what the source has, as far as there is room.
+     * Reads from the source, up to the buffer limit.
      *
-     * @param scratch may be used for it
-     * @param dueNs when it may go on, by {@link System#nanoTime}; later if what came before it may only then
+     * @param scratch a temporary read buffer
+     * @param dueNs when the data may be forwarded, by {@link System#nanoTime}, but never before earlier data
      */
     void read(ByteBuffer scratch, long dueNs) {
         lastDueNs = dueNs - lastDueNs > 0 ? dueNs : lastDueNs;
@@ -70,12 +70,12 @@ final class Flow {
         }
     }
 
-    /** Whether nothing more will be read. */
+    /** Whether the source's stream has ended. */
     boolean hasEnded() {
         return end != End.NOT_YET;
     }
 
-    /** All that was read, as long as nothing of it was written. */
+    /** Returns all data read so far. Valid only before the first write. */
     byte[] kept() {
         ByteArrayOutputStream all = new ByteArrayOutputStream(bytes);
         for (Piece piece : pieces) {
@@ -84,12 +84,12 @@ final class Flow {
         return all.toByteArray();
     }
 
-    /** Its source is the target of the other flow, which could not be written to. */
+    /** Marks the source as broken, because the opposite flow failed to write to it. */
     void sourceIsGone() {
         end = end == End.NOT_YET ? End.BROKEN : end;
     }
 
-    /** How long until there is something to write: 0 or less for now, {@link Long#MAX_VALUE} if nothing is there. */
+    /** Time until there is something to write: 0 or less for now, {@link Long#MAX_VALUE} if nothing is pending. */
     long dueInNs(long nowNs) {
         Piece next = pieces.peek();
         if (next != null) {
@@ -99,9 +99,9 @@ final class Flow {
     }
 
     /**
-     * Writes what is due, as far as the target takes it.
+     * Writes as much due data as the target accepts.
      *
-     * @return false if the target is gone, and with it whatever is left
+     * @return false if the target is gone, in which case the remaining data is discarded
      */
     boolean write(long nowNs) {
         try {
@@ -133,7 +133,7 @@ final class Flow {
         }
     }
 
-    /** Whether the target did not take everything, and has not said since that it takes more. */
+    /** Whether the last write was partial and the target has not become writable since. */
     boolean isTargetFull() {
         return isTargetFull;
     }
@@ -142,12 +142,12 @@ final class Flow {
         isTargetFull = false;
     }
 
-    /** Whether everything was written, and the source's end passed on; or the target is gone. */
+    /** Whether all data and the end of stream have been forwarded, or the target is gone. */
     boolean isOver() {
         return isOver;
     }
 
-    /** Whether it is over because its source broke off: what the target is to see as a reset. */
+    /** Whether the flow ended because its source broke, which the target must see as a reset. */
     boolean isBrokenOff() {
         return isOver && end == End.BROKEN;
     }

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Tells from the first bytes of a connection who has made it. Stateless; any thread. */
+/** Identifies a connection's caller from its handshake. Stateless and thread-safe. */
 final class Greeting {
     private static final byte[] MAGIC = Handshake.magic();
     private static final int FRAME_OFFSET = MAGIC.length + FrameCodec.LENGTH_BYTES;
@@ -16,10 +16,10 @@ final class Greeting {
     private Greeting() {}
 
     /**
-     * Who says this.
+     * Identifies the caller.
      *
-     * @param beginning all that was said so far
-     * @return a client for what is no greeting; empty if it takes more bytes to tell
+     * @param beginning all bytes received so far
+     * @return the caller, which is a client if the bytes are not a handshake; empty if more bytes are needed
      */
     static Optional<Caller> caller(byte[] beginning) {
         int common = Math.min(beginning.length, MAGIC.length);

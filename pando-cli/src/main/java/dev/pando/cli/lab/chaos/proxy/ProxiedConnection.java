@@ -10,8 +10,8 @@ import java.nio.channels.SocketChannel;
 import java.util.Optional;
 
 /**
- * A connection that somebody has made to the relay, and the one that the relay has made for it to the member. Never
- * blocks. Not thread-safe.
+ * A connection accepted by the proxy, paired with the proxy's own connection to the member. Never blocks. Not
+ * thread-safe.
  */
 final class ProxiedConnection {
     private final SocketChannel callerEnd;
@@ -21,16 +21,16 @@ final class ProxiedConnection {
     private final Flow toMember;
     private final Flow fromMember;
     private Caller caller = Caller.CLIENT;
-    /** Whether the caller is known: nothing of what it says goes on before. */
+    /** Whether the caller has been identified. None of its data is forwarded before that. */
     private boolean isCallerKnown;
 
     private boolean isMemberReached;
 
     /**
-     * Begins to connect to the member. The keys of both ends have this connection attached.
+     * Starts connecting to the member, and attaches this object to the selection keys of both sockets.
      *
-     * @param callerEnd as it was accepted; stays open if this fails
-     * @throws IOException if the member refuses at once
+     * @param callerEnd the accepted socket; stays open if this constructor fails
+     * @throws IOException if the member refuses the connection immediately
      */
     ProxiedConnection(SocketChannel callerEnd, SocketAddress member, Selector selector) throws IOException {
         this.callerEnd = callerEnd;
@@ -63,9 +63,9 @@ final class ProxiedConnection {
     }
 
     /**
-     * Deals with what one of its ends is ready for, except for writing what it can take now, which {@link #forward} does.
+     * Handles a ready selection key. Writing is left to {@link #forward}.
      *
-     * @param scratch may be used to read
+     * @param scratch a temporary read buffer
      */
     void ready(SelectionKey key, ByteBuffer scratch, Faults faults) throws IOException {
         if (!isOpen()) {
@@ -103,11 +103,10 @@ final class ProxiedConnection {
     }
 
     /**
-     * Writes what is due and not held back, and says what the ends are to be watched for; closes both when nothing is left
-     * to be done.
+     * Writes data that is due and not held, and updates the interest sets. Closes both sockets when both flows are
+     * finished.
      *
-     * @return how many nanoseconds until something else is due, 0 or less for what has just come about; {@link
-     *     Long#MAX_VALUE} for never
+     * @return nanoseconds until more data is due: 0 or less if it is due now, {@link Long#MAX_VALUE} for never
      */
     long forward(Faults faults, long nowNs) throws IOException {
         if (!isOpen()) {
@@ -141,22 +140,22 @@ final class ProxiedConnection {
                 | (goesOn && written.isTargetFull() ? SelectionKey.OP_WRITE : 0);
     }
 
-    /** A target that is full says itself when it takes more. */
+    /** A full target needs no timer, because the selector reports when it becomes writable. */
     private static long dueInNs(Flow flow, long nowNs) {
         return flow.isTargetFull() ? Long.MAX_VALUE : flow.dueInNs(nowNs);
     }
 
-    /** Closes both ends so that they see it as broken off, whatever was under way. */
+    /** Resets both sockets, discarding any data in flight. */
     void reset() throws IOException {
         try (memberEnd) {
             reset(callerEnd);
-            if (memberEnd.isOpen()) { // it is not if it could not be connected
+            if (memberEnd.isOpen()) { // already closed if the connection attempt failed
                 memberEnd.setOption(StandardSocketOptions.SO_LINGER, 0);
             }
         }
     }
 
-    /** Closes a connection so that the other end sees it as broken off. */
+    /** Closes a socket so that its peer sees a reset. */
     static void reset(SocketChannel end) throws IOException {
         try (end) {
             end.setOption(StandardSocketOptions.SO_LINGER, 0);

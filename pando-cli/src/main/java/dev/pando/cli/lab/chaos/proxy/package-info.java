@@ -1,4 +1,4 @@
-/** {@link dev.pando.cli.chaos.relay.Relay}: faults of the network where the network itself can't be disturbed. */
+/** {@link dev.pando.cli.lab.chaos.proxy.FaultProxy} injects network faults where network namespaces are unavailable. */
 @NullMarked
 package dev.pando.cli.lab.chaos.proxy;
 

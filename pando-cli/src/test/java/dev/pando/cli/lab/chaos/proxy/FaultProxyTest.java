@@ -512,6 +512,6 @@ final class FaultProxyTest {
     void aDelayIsNotNegative() {
         assertThatThrownBy(() -> relay.delay(Duration.ofMillis(-1), Duration.ZERO, 0))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("Nothing is delayed by PT-0.001S and up to PT0S more, and 0 % of it lost.");
+                .hasMessage("Invalid delay PT-0.001S, jitter PT0S or loss percentage 0.");
     }
 }
