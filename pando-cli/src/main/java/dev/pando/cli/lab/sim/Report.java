@@ -54,7 +54,7 @@ record Report(String commit, Totals totals, List<String> neverReached, Duration 
         table.row(List.of("virtual time", String.format(Locale.ROOT, "%,.2f h", totals.virtualSeconds() / 3600)));
         table.row(List.of("real time", decimal(took.toMillis() / 1000.0) + " s"));
         table.row(List.of("virtual / real", TextTable.number(virtualPerReal())));
-        table.row(List.of("seeds per minute", TextTable.number(seedsPerMinute())));
+        table.row(List.of("seeds / minute", TextTable.number(seedsPerMinute())));
         rows(table, "faults", totals.faults());
         rows(table, "reached", totals.reached());
         table.row(List.of("never reached", neverReached.isEmpty() ? "none" : String.join(", ", neverReached)));

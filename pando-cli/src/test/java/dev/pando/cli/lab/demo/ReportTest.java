@@ -24,10 +24,10 @@ final class ReportTest {
                         repeated        0
                         out of order    0
                         logs identical  yes
-                        fail-over       1,234 ms
+                        failover        1,234 ms
                         join            800 ms
                         leave           90 ms
-                        appends         43,210 a second
+                        appends         43,210 per second
                         took            8.8 s
                         result          ok
                         """);
@@ -47,30 +47,30 @@ final class ReportTest {
     @Test
     void itIsInTheTableTooBeforeTheResult() {
         assertThat(scenarioReport().text()).isEqualTo("""
-                        entries            1,234
-                        missing            0
-                        invented           0
-                        repeated           0
-                        out of order       0
-                        logs identical     yes
-                        fail-over          300 ms
-                        join               2,500 ms
-                        leave              -
-                        appends            500 a second
-                        scenario           one-two-one
-                        rounds             50
-                        seed               7
-                        kills              2
-                        closes             1
-                        joins              1
-                        leaves             0
-                        undone             1
-                        longest fail-over  1,700 ms
-                        longest join       2,500 ms
-                        longest leave      -
-                        longest gap        1,650 ms
-                        took               8.8 s
-                        result             ok
+                        entries           1,234
+                        missing           0
+                        invented          0
+                        repeated          0
+                        out of order      0
+                        logs identical    yes
+                        failover          300 ms
+                        join              2,500 ms
+                        leave             -
+                        appends           500 per second
+                        scenario          one-two-one
+                        rounds            50
+                        seed              7
+                        kills             2
+                        closes            1
+                        joins             1
+                        leaves            0
+                        undone            1
+                        longest failover  1,700 ms
+                        longest join      2,500 ms
+                        longest leave     -
+                        longest gap       1,650 ms
+                        took              8.8 s
+                        result            ok
                         """);
     }
 

@@ -34,14 +34,14 @@ final class ReportTest {
         totals.add(result(2, null));
 
         assertThat(report(List.of("cut-log", "lost-vote"), true).text()).isEqualTo("""
-                        seeds           2, of which 2 count
+                        seeds           2, of which 2 are non-trivial
                         commit          8436b0e
                         violations      0
                         operations      2,468
                         virtual time    2.00 h
                         real time       1.5 s
                         virtual / real  4,803
-                        seeds a minute  80
+                        seeds / minute  80
                         faults          24
                           clock-drift   2
                           crash         20

@@ -44,7 +44,7 @@ final class SimCommandTest {
         assertThat(simulator.seeds).isEqualTo(seeds(1, 100));
         assertThat(simulator.asked).containsExactly(SimulationOptions.DEFAULT);
         assertThat(cli.out())
-                .startsWith("seeds           100, of which 100 count\n")
+                .startsWith("seeds           100, of which 100 are non-trivial\n")
                 .contains("\nvirtual time    1.71 h\n")
                 .contains("\nfaults          1,000\n  crash         800\n  one-way       100\n  wipe          100\n")
                 .endsWith("\nnever reached   none\nresult          ok\n");
@@ -97,13 +97,13 @@ final class SimCommandTest {
         assertThat(cli.out()).startsWith("""
                         seed         5
                         commit       unknown
-                        broken       log matching: members 0 and 1 differ at index 7
+                        violation    log matching: members 0 and 1 differ at index 7
                         run          1 member, 0 faults, 0 operations, 61.5 virtual seconds
                         shrunk from  3 members, 10 faults, 1,000 operations, 61.5 virtual seconds, in 30 runs
                         replay       %s
-                                     add --trace FILE.html to it for a picture
+                                     add --trace FILE.html to get a space-time diagram
 
-                        seeds           5, of which 5 count
+                        seeds           5, of which 5 are non-trivial
                         """.formatted(replay));
         assertThat(cli.out()).contains("\nviolations      1\n").endsWith("\nresult          FAILED\n");
         assertThat(cli.err())
