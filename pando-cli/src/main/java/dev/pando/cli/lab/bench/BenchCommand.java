@@ -156,13 +156,13 @@ public final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         check();
-        ProgressLog narrator = new ProgressLog(environment);
+        ProgressLog progressLog = new ProgressLog(environment);
         boolean isOk = true;
         try (Workspace workspace = load.workspace();
                 LoadedCluster cluster = grow(workspace)) {
             Operation begun = operation(cluster.access(at));
             if (warmUpSeconds > 0) {
-                narrator.say("warming up for %d s", warmUpSeconds);
+                progressLog.print("warming up for %d s", warmUpSeconds);
                 try (LoadGenerator generator = LoadGenerator.inFlight(begun, WARM_UP_IN_FLIGHT, cluster::usage)) {
                     generator.intervalOf(warmUpSeconds);
                 }
@@ -179,9 +179,9 @@ public final class BenchCommand implements Callable<Integer> {
                     "syncs",
                     "disk MiB",
                     "failed"));
-            for (Pace pace : paces()) {
-                narrator.say("%s for %d s", pace, seconds);
-                try (LoadGenerator generator = pace.begin(begun, cluster::usage)) {
+            for (Load level : levels()) {
+                progressLog.print("%s for %d s", level, seconds);
+                try (LoadGenerator generator = level.begin(begun, cluster::usage)) {
                     generator.intervalOf(1); // let the new load reach a steady state
                     long mostOnDisk = 0;
                     for (int second = 0; second < seconds; second++) {
@@ -195,7 +195,7 @@ public final class BenchCommand implements Callable<Integer> {
                                 .err()
                                 .println("pando bench: some operations failed; last error: " + generator.lastFailure());
                     }
-                    show(pace, interval, mostOnDisk, table);
+                    show(level, interval, mostOnDisk, table);
                 }
             }
             if (!load.json()) {
@@ -220,7 +220,7 @@ public final class BenchCommand implements Callable<Integer> {
                 "--payload must be 0 to half of --max-entry, not " + payload);
         load.check(clients == null || processes, "--clients requires --processes");
         load.checkRange("--clients", clients(), 1, MAX_CLIENTS);
-        int most = processes ? paces().stream().mapToInt(Pace::inFlight).max().orElse(0) : 0;
+        int most = processes ? levels().stream().mapToInt(Load::inFlight).max().orElse(0) : 0;
         load.check(
                 most <= clients() * MAX_IN_FLIGHT_OF_CLIENT,
                 "--in-flight " + most + " needs more --clients: the limit per client is " + MAX_IN_FLIGHT_OF_CLIENT);
@@ -251,21 +251,21 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     /** Returns an operation that uses the handles in round-robin order. */
-    private Operation operation(List<ClusterHandle> ways) {
+    private Operation operation(List<ClusterHandle> handles) {
         Payloads payloads = Payloads.random(payload);
         if (operation == What.read) {
-            fill(ways.get(0).map().apply(MAP), keys, payloads);
+            fill(handles.get(0).map().apply(MAP), keys, payloads);
         }
         List<Operation> each =
-                ways.stream().map(way -> operation(way, payloads)).toList();
+                handles.stream().map(handle -> operation(handle, payloads)).toList();
         return number -> each.get((int) (number % each.size())).begin(number);
     }
 
-    private Operation operation(ClusterHandle way, Payloads payloads) {
+    private Operation operation(ClusterHandle handle, Payloads payloads) {
         if (operation == What.append) {
-            return number -> way.append().apply(payloads.of(number));
+            return number -> handle.append().apply(payloads.of(number));
         }
-        ReplicatedMap map = way.map().apply(MAP);
+        ReplicatedMap map = handle.map().apply(MAP);
         return operation == What.put
                 ? number -> map.putAsync(key(number % keys), payloads.of(number))
                 : number -> map.getAsync(key(number % keys), reads);
@@ -281,10 +281,10 @@ public final class BenchCommand implements Callable<Integer> {
         Operation.all(number -> map.putAsync(key(number), payloads.of(number)), keys);
     }
 
-    private void show(Pace pace, Interval interval, long mostOnDisk, TextTable table) {
+    private void show(Load level, Interval interval, long mostOnDisk, TextTable table) {
         if (!load.json()) {
             table.row(List.of(
-                    pace.toString(),
+                    level.toString(),
                     TextTable.number(Math.round(interval.perSecond())),
                     Interval.text(interval.latencyUs(50)),
                     Interval.text(interval.latencyUs(99)),
@@ -310,23 +310,23 @@ public final class BenchCommand implements Callable<Integer> {
             node.put("clients", clients());
         }
         node.put("payload", payload);
-        pace.describe(node);
+        level.describe(node);
         node.setAll(interval.json());
         node.put("mostOnDiskBytes", mostOnDisk);
         environment.out().println(Json.line(node));
         environment.out().flush();
     }
 
-    private List<Pace> paces() {
+    private List<Load> levels() {
         if (rate != null) {
-            return List.of(new Pace(0, rate));
+            return List.of(new Load(0, rate));
         }
         List<Integer> counts = inFlight == null ? List.of(1, 16, 256, 4_096) : inFlight;
-        return counts.stream().map(count -> new Pace(count, 0)).toList();
+        return counts.stream().map(count -> new Load(count, 0)).toList();
     }
 
     /** A load level: a number of operations in flight or a rate. The other value is 0. */
-    private record Pace(int inFlight, int rate) {
+    private record Load(int inFlight, int rate) {
         LoadGenerator begin(Operation operation, LoadGenerator.Meter meter) throws InterruptedException {
             return rate == 0
                     ? LoadGenerator.inFlight(operation, inFlight, meter)

@@ -56,7 +56,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
     private static final int MAX_SNAPSHOT_MIB = 1 << 20;
     private static final int MAX_RATE = 1_000_000;
     private static final int MAX_SECONDS = 86_400;
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String INCOMING = "incoming.part";
 
     private final CliContext environment;
@@ -127,10 +127,10 @@ public final class JoinBenchCommand implements Callable<Integer> {
                 "--snapshot-rate must be 256KiB or more, not " + snapshotRate);
         try (Workspace workspace = load.workspace();
                 LocalMembers cluster = LocalMembers.grow(members, workspace, number -> options())) {
-            MemberPlacement site =
+            MemberPlacement placement =
                     MemberPlacement.onLoopback(ProgramCommand.withFlags("-Xmx" + (heapBytes >> 10) + "k"));
             MemberProcess joiner = new MemberProcess(
-                    members + 1, workspace.folder().resolve("joiner"), site.at(MemberProcess.freeAddress()));
+                    members + 1, workspace.folder().resolve("joiner"), placement.at(MemberProcess.freeAddress()));
             ShutdownHook hook = ShutdownHook.add("bench-joiner-end", joiner::killNow);
             try {
                 return show(new Run(cluster, joiner).run()).code();
@@ -161,7 +161,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
     private final class Run {
         private final LocalMembers cluster;
         private final MemberProcess joiner;
-        private final ProgressLog narrator = new ProgressLog(environment);
+        private final ProgressLog progressLog = new ProgressLog(environment);
         private final Payloads payloads = Payloads.random(256);
 
         Run(LocalMembers cluster, MemberProcess joiner) {
@@ -171,21 +171,21 @@ public final class JoinBenchCommand implements Callable<Integer> {
 
         ObjectNode run() throws IOException, InterruptedException {
             Member leader = cluster.member(cluster.leader());
-            narrator.say("appending %,d entries", ENTRIES);
+            progressLog.print("appending %,d entries", ENTRIES);
             Operation append = number -> leader.log().appendAsync(payloads.of(number));
             Operation.all(append, ENTRIES);
             long index = leader.status().appliedIndex();
             cluster.settle();
-            narrator.say("taking snapshots of %,d MiB", snapshotMib);
+            progressLog.print("taking snapshots of %,d MiB", snapshotMib);
             for (int i = 0; i < cluster.count(); i++) {
                 cluster.member(i).log().compact(index, this::events);
             }
             long snapshotBytes = DiskUse.ofLargest(cluster.dataOf(0), ".snapshot");
             try (LoadGenerator generator = LoadGenerator.perSecond(append, rate, cluster::usage)) {
-                narrator.say("appending %,d entries per second for %d s", rate, seconds);
+                progressLog.print("appending %,d entries per second for %d s", rate, seconds);
                 generator.intervalOf(2);
                 Interval before = generator.intervalOf(seconds);
-                narrator.say("starting a new member with %s of heap", (heapBytes >> 20) + " MiB");
+                progressLog.print("starting a new member with %s of heap", (heapBytes >> 20) + " MiB");
                 launch();
                 awaitReceived(leader, snapshotBytes / 2);
                 joiner.kill();
@@ -194,13 +194,13 @@ public final class JoinBenchCommand implements Callable<Integer> {
                     throw new CommandException(
                             "the transfer finished before the new member was killed; use a larger --snapshot");
                 }
-                narrator.say("killed the new member after it received %,d of %,d bytes", atKill, snapshotBytes);
+                progressLog.print("killed the new member after it received %,d of %,d bytes", atKill, snapshotBytes);
                 generator.interval();
                 long startNs = System.nanoTime();
                 launch();
                 Progress progress = new Progress();
-                Await.until(() -> "the new member is a voter", PATIENCE, () -> {
-                    progress.look();
+                Await.until(() -> "the new member is a voter", TIMEOUT, () -> {
+                    progress.sample();
                     return hasJoined(leader);
                 });
                 double took = (System.nanoTime() - startNs) / 1e9;
@@ -241,7 +241,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
         }
 
         private void awaitReceived(Member leader, long bytes) throws InterruptedException {
-            Await.until(() -> "half of the snapshot has been received", PATIENCE, () -> {
+            Await.until(() -> "half of the snapshot has been received", TIMEOUT, () -> {
                 checkRuns();
                 if (hasJoined(leader)) {
                     throw new CommandException(
@@ -258,7 +258,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
 
         private void checkRuns() {
             if (!joiner.isRunning()) {
-                throw new CommandException("the new member exited: " + joiner.lastWords());
+                throw new CommandException("the new member exited: " + joiner.lastErrorLine());
             }
         }
 
@@ -288,7 +288,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
             private long lastNs;
             private long lastBytes;
 
-            void look() {
+            void sample() {
                 checkRuns();
                 long now = received();
                 if (now == 0) {

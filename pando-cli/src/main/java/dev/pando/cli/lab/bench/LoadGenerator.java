@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadGenerator implements AutoCloseable {
     /** The in-flight limit of an open loop. Further operations start late, which shows in their latency. */
-    private static final int MOST_UNDER_WAY = 1 << 16;
+    private static final int MAX_IN_FLIGHT = 1 << 16;
 
     private static final int SIGNIFICANT_DIGITS = 3;
-    private static final int PATIENCE_S = 60;
-    private static final Duration PATIENCE = Duration.ofSeconds(PATIENCE_S);
+    private static final int TIMEOUT_S = 60;
+    private static final Duration TIMEOUT = Duration.ofSeconds(TIMEOUT_S);
     /** Back-off after an immediate failure, to avoid spinning against a cluster that rejects everything. */
-    private static final long PAUSE_NS = 100_000;
+    private static final long BACKOFF_NS = 100_000;
 
     private final Operation operation;
     private final Meter meter;
     private final LongSupplier clockNs;
-    private final Semaphore underWay;
+    private final Semaphore inFlight;
     private final int most;
     /** The time between scheduled operations; 0 in a closed loop. */
     private final double nsPerOperation;
@@ -61,7 +61,7 @@ final class LoadGenerator implements AutoCloseable {
         /** The previous epoch; null once all its operations have completed. */
         volatile @Nullable Epoch before;
 
-        final AtomicLong underWay = new AtomicLong();
+        final AtomicLong inFlight = new AtomicLong();
         final LongAdder failed = new LongAdder();
         final ConcurrentHistogram latencyNs = new ConcurrentHistogram(SIGNIFICANT_DIGITS);
 
@@ -78,7 +78,7 @@ final class LoadGenerator implements AutoCloseable {
         this.clockNs = clockNs;
         this.most = most;
         this.nsPerOperation = nsPerOperation;
-        this.underWay = new Semaphore(most);
+        this.inFlight = new Semaphore(most);
         this.thread = new Thread(this::run, "bench-generator");
         this.thread.setDaemon(true);
         this.epoch = new Epoch(clockNs.getAsLong(), null);
@@ -99,7 +99,7 @@ final class LoadGenerator implements AutoCloseable {
     /** @param clockNs a clock like {@link System#nanoTime} */
     static LoadGenerator perSecond(Operation operation, double rate, Meter meter, LongSupplier clockNs)
             throws InterruptedException {
-        return new LoadGenerator(operation, MOST_UNDER_WAY, 1e9 / rate, meter, clockNs).begun();
+        return new LoadGenerator(operation, MAX_IN_FLIGHT, 1e9 / rate, meter, clockNs).begun();
     }
 
     private LoadGenerator begun() {
@@ -116,7 +116,7 @@ final class LoadGenerator implements AutoCloseable {
                     nextDueNs = dueNs;
                     awaitDue(dueNs);
                 }
-                underWay.acquire();
+                inFlight.acquire();
                 begin(number, isOpenLoop() ? dueNs : clockNs.getAsLong());
             }
         } catch (InterruptedException e) {
@@ -140,7 +140,7 @@ final class LoadGenerator implements AutoCloseable {
         Epoch latest = epoch;
         Epoch before = latest.before;
         Epoch due = isOpenLoop() && before != null && fromNs < latest.beganNs ? before : latest;
-        due.underWay.incrementAndGet();
+        due.inFlight.incrementAndGet();
         CompletableFuture<?> begun;
         try {
             begun = operation.begin(number);
@@ -154,11 +154,11 @@ final class LoadGenerator implements AutoCloseable {
                 due.failed.increment();
                 lastFailure = failure;
             }
-            due.underWay.decrementAndGet();
-            underWay.release();
+            due.inFlight.decrementAndGet();
+            inFlight.release();
         });
         if (begun.isCompletedExceptionally()) {
-            LockSupport.parkNanos(PAUSE_NS);
+            LockSupport.parkNanos(BACKOFF_NS);
         }
     }
 
@@ -175,8 +175,8 @@ final class LoadGenerator implements AutoCloseable {
         usageBefore = usageNow;
         Await.until(
                 () -> "the operations in flight have completed",
-                PATIENCE,
-                () -> (!isOpenLoop() || nextDueNs >= next.beganNs) && ended.underWay.get() == 0);
+                TIMEOUT,
+                () -> (!isOpenLoop() || nextDueNs >= next.beganNs) && ended.inFlight.get() == 0);
         next.before = null;
         return new Interval((next.beganNs - ended.beganNs) / 1e9, ended.failed.sum(), ended.latencyNs.copy(), usage);
     }
@@ -201,11 +201,11 @@ final class LoadGenerator implements AutoCloseable {
         try {
             thread.interrupt();
             thread.join();
-            if (!underWay.tryAcquire(most, PATIENCE_S, TimeUnit.SECONDS)) {
+            if (!inFlight.tryAcquire(most, TIMEOUT_S, TimeUnit.SECONDS)) {
                 throw new CommandException(
-                        (most - underWay.availablePermits()) + " operations were still in flight after " + PATIENCE_S + " s");
+                        (most - inFlight.availablePermits()) + " operations were still in flight after " + TIMEOUT_S + " s");
             }
-            underWay.release(most);
+            inFlight.release(most);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

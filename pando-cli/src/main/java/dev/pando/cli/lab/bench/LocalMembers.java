@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 final class LocalMembers implements LoadedCluster {
     private static final String LISTEN = "127.0.0.1:0";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Path folder;
     private final IntFunction<RaftOptions> options;
@@ -76,7 +76,7 @@ final class LocalMembers implements LoadedCluster {
 
     /** Waits for a member that considers itself leader, and returns its number. */
     int leader() throws InterruptedException {
-        Await.until(() -> "a leader is elected", PATIENCE, () -> leaderNow() >= 0);
+        Await.until(() -> "a leader is elected", TIMEOUT, () -> leaderNow() >= 0);
         return leaderNow();
     }
 
@@ -108,7 +108,7 @@ final class LocalMembers implements LoadedCluster {
     /** Waits until all members have applied what the leader has applied. */
     void settle() throws InterruptedException {
         long index = members.get(leader()).status().appliedIndex();
-        Await.until(() -> "all members have caught up", PATIENCE, () -> members.stream()
+        Await.until(() -> "all members have caught up", TIMEOUT, () -> members.stream()
                 .allMatch(member -> member.status().appliedIndex() >= index));
     }
 

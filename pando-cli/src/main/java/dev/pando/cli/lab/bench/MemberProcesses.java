@@ -52,9 +52,9 @@ final class MemberProcesses implements LoadedCluster {
             PandoFacade library,
             @Nullable TlsOptions tls)
             throws IOException, InterruptedException {
-        PlacementStrategy sites = PlacementStrategy.onLoopback(ProgramCommand.again());
+        PlacementStrategy placements = PlacementStrategy.onLoopback(ProgramCommand.again());
         MemberProcesses grown =
-                new MemberProcesses(new Cluster(workspace.folder(), sites, options, library, tls), clients, workspace);
+                new MemberProcesses(new Cluster(workspace.folder(), placements, options, library, tls), clients, workspace);
         try {
             grown.cluster.grow(count);
             return grown;

@@ -42,7 +42,7 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
     private static final int IN_FLIGHT = 256;
     private static final int SECONDS = 10;
     /** The timeout for taking a snapshot. */
-    private static final int MOST_SECONDS = 600;
+    private static final int TIMEOUT_SECONDS = 600;
 
     private final CliContext environment;
 
@@ -117,23 +117,23 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
     private final class Run {
         private final LocalMembers cluster;
         private final List<SnapshotTrigger> triggers;
-        private final ProgressLog narrator;
+        private final ProgressLog progressLog;
         private final Payloads payloads = compressible ? Payloads.digits(payload) : Payloads.random(payload);
 
-        Run(LocalMembers cluster, List<SnapshotTrigger> triggers, ProgressLog narrator) {
+        Run(LocalMembers cluster, List<SnapshotTrigger> triggers, ProgressLog progressLog) {
             this.cluster = cluster;
             this.triggers = triggers;
-            this.narrator = narrator;
+            this.progressLog = progressLog;
         }
 
         Report run() throws InterruptedException {
             ReplicatedMap map = ReplicatedMap.of(cluster.member(cluster.leader()), BenchCommand.MAP);
-            narrator.say("filling a map with %,d entries", entries);
+            progressLog.print("filling a map with %,d entries", entries);
             BenchCommand.fill(map, entries, payloads);
             Operation put = number -> map.putAsync(
                     BenchCommand.key(((number * 0x9e37_79b9_7f4a_7c15L) >>> 33) % entries), payloads.of(number));
-            double perSecond = rate == null ? mostPerSecond(put) / 2 : rate;
-            narrator.say("%,.0f puts per second, alternating with and without snapshots", perSecond);
+            double perSecond = rate == null ? maxThroughput(put) / 2 : rate;
+            progressLog.print("%,.0f puts per second, alternating with and without snapshots", perSecond);
             Interval without;
             Interval during;
             SnapshotTrigger.Taken slowest;
@@ -157,8 +157,8 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
             return new Report(perSecond, without, during, slowest, restoreSeconds);
         }
 
-        private double mostPerSecond(Operation put) throws InterruptedException {
-            narrator.say("measuring maximum throughput for %d s", SECONDS);
+        private double maxThroughput(Operation put) throws InterruptedException {
+            progressLog.print("measuring maximum throughput for %d s", SECONDS);
             try (LoadGenerator generator = LoadGenerator.inFlight(put, IN_FLIGHT, cluster::usage)) {
                 generator.intervalOf(1);
                 return generator.intervalOf(SECONDS).perSecond();
@@ -173,14 +173,14 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
         /** Takes a snapshot on all members and returns the slowest. */
         private SnapshotTrigger.Taken snapshots() {
             List<CompletableFuture<SnapshotTrigger.Taken>> all = triggers.stream()
-                    .map(trigger -> trigger.take().orTimeout(MOST_SECONDS, TimeUnit.SECONDS))
+                    .map(trigger -> trigger.take().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .toList();
             SnapshotTrigger.Taken slowest = all.get(0).join();
             for (CompletableFuture<SnapshotTrigger.Taken> one : all) {
                 SnapshotTrigger.Taken taken = one.join();
                 slowest = taken.time().compareTo(slowest.time()) > 0 ? taken : slowest;
             }
-            narrator.say(
+            progressLog.print(
                     "snapshots of %,d bytes: %,d ms",
                     slowest.bytes(), slowest.time().toMillis());
             return slowest;
@@ -188,7 +188,7 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
 
         private double restore() throws InterruptedException {
             int number = cluster.follower();
-            narrator.say("restarting a member");
+            progressLog.print("restarting a member");
             cluster.member(number).close();
             long startNs = System.nanoTime();
             Member resumed = cluster.resume(number);

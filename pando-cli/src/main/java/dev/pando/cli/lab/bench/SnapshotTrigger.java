@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotTrigger implements CompactionPolicy {
     private @Nullable CompletableFuture<Taken> wanted;
-    private @Nullable CompletableFuture<Taken> underWay;
+    private @Nullable CompletableFuture<Taken> inFlight;
     private long beganNs;
 
     /**
@@ -31,9 +31,9 @@ final class SnapshotTrigger implements CompactionPolicy {
 
     @Override
     public synchronized boolean isDue(Situation situation) {
-        CompletableFuture<Taken> ended = underWay;
+        CompletableFuture<Taken> ended = inFlight;
         if (ended != null) {
-            underWay = null;
+            inFlight = null;
             ended.complete(new Taken(Duration.ofNanos(System.nanoTime() - beganNs), situation.snapshotBytes()));
         }
         CompletableFuture<Taken> next = wanted;
@@ -41,7 +41,7 @@ final class SnapshotTrigger implements CompactionPolicy {
             return false;
         }
         wanted = null;
-        underWay = next;
+        inFlight = next;
         beganNs = System.nanoTime();
         return true;
     }

@@ -20,13 +20,13 @@ final class CaRotation implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
-        certificates.replaceAuthority(this::knock);
-        return Harm.past("rotated the certificate authority");
+    public Injection inject() throws IOException, InterruptedException {
+        certificates.replaceAuthority(this::triggerReload);
+        return Injection.past("rotated the certificate authority");
     }
 
     /** Connects to each member, because a new connection makes it check its certificate files for changes. */
-    private void knock() {
+    private void triggerReload() {
         for (MemberProcess member : cluster.members()) {
             cluster.connectTo(member).close();
         }

@@ -183,7 +183,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private ClusterOptions tuning = new ClusterOptions();
 
     @Option(names = ENCLOSED, hidden = true, description = "Internal: already running in the namespace sandbox.")
-    private boolean isEnclosed;
+    private boolean isSandboxed;
 
     public ChaosCommand(CliContext environment) {
         this.environment = environment;
@@ -192,10 +192,10 @@ public final class ChaosCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         ChaosRun.Settings settings = settings();
-        if (!isEnclosed && wantsNamespaces()) {
-            return NamespaceSandbox.run(ProgramCommand.again(), enclosedArguments(), environment);
+        if (!isSandboxed && wantsNamespaces()) {
+            return NamespaceSandbox.run(ProgramCommand.again(), sandboxArguments(), environment);
         }
-        if (isEnclosed) {
+        if (isSandboxed) {
             NamespaceSandbox.endWithInput(environment.in());
         }
         try (Workspace workspace = new Workspace("chaos");
@@ -219,11 +219,11 @@ public final class ChaosCommand implements Callable<Integer> {
                 }
                 yield true;
             }
-            default -> throw misused("--network must be namespaces, relay or auto, not '" + networkKind + "'");
+            default -> throw usageError("--network must be namespaces, relay or auto, not '" + networkKind + "'");
         };
     }
 
-    private List<String> enclosedArguments() {
+    private List<String> sandboxArguments() {
         return Stream.concat(
                         spec.commandLine().getParent().getParseResult().originalArgs().stream(), Stream.of(ENCLOSED))
                 .toList();
@@ -233,7 +233,7 @@ public final class ChaosCommand implements Callable<Integer> {
         if (history == null) {
             return Writer.nullWriter();
         }
-        if (isEnclosed && NamespaceSandbox.hides(history)) {
+        if (isSandboxed && NamespaceSandbox.hides(history)) {
             throw new CommandException(
                     "--history " + history + " would be deleted with the run's namespaces; choose another directory");
         }
@@ -277,7 +277,7 @@ public final class ChaosCommand implements Callable<Integer> {
         return switch (workloadKind) {
             case "map" -> Workload.Kind.MAP;
             case "log" -> Workload.Kind.LOG;
-            default -> throw misused("--workload must be map or log, not '" + workloadKind + "'");
+            default -> throw usageError("--workload must be map or log, not '" + workloadKind + "'");
         };
     }
 
@@ -286,20 +286,20 @@ public final class ChaosCommand implements Callable<Integer> {
         ProgramCommand program = ProgramCommand.ofThisProcess();
         ShutdownHook flush = ShutdownHook.add("chaos-history", () -> flush(lines));
         try (Network network =
-                isEnclosed ? new NamespaceNetwork(program, tls) : new ProxyNetwork(program, new Random(seed), tls)) {
-            FaultEnvironment surroundings = surroundings(network, settings, workspace.folder());
+                isSandboxed ? new NamespaceNetwork(program, tls) : new ProxyNetwork(program, new Random(seed), tls)) {
+            FaultEnvironment faultEnvironment = faultEnvironment(network, settings, workspace.folder());
             Cluster cluster = new Cluster(
                     workspace.folder(),
-                    surroundings,
+                    faultEnvironment,
                     memberArguments(),
                     environment.library(),
-                    surroundings.tlsOfClients());
-            ChaosRun run = new ChaosRun(settings, cluster, surroundings, environment, lines);
+                    faultEnvironment.tlsOfClients());
+            ChaosRun run = new ChaosRun(settings, cluster, faultEnvironment, environment, lines);
             try {
                 return show(Supervision.of(cluster, workspace, run::run), workspace);
             } finally {
                 if (workspace.isKept()) {
-                    keepData(surroundings, cluster);
+                    keepData(faultEnvironment, cluster);
                 }
             }
         } finally {
@@ -308,21 +308,21 @@ public final class ChaosCommand implements Callable<Integer> {
     }
 
     /** Copies the members' data. An error is only printed, so that it does not hide why the run failed. */
-    private void keepData(FaultEnvironment surroundings, Cluster cluster) throws InterruptedException {
+    private void keepData(FaultEnvironment faultEnvironment, Cluster cluster) throws InterruptedException {
         try {
-            surroundings.keepData(cluster.members());
+            faultEnvironment.keepData(cluster.members());
         } catch (IOException | CommandException e) {
             environment.err().println("pando chaos: could not keep all of the members' data: " + e.getMessage());
         }
     }
 
-    private FaultEnvironment surroundings(Network network, ChaosRun.Settings settings, Path folder)
+    private FaultEnvironment faultEnvironment(Network network, ChaosRun.Settings settings, Path folder)
             throws IOException, InterruptedException {
         Set<FaultKind> wanted = settings.faults();
         long keptBytes = settings.keptEntries() * LogWorkload.DISK_BYTES_PER_APPEND;
         return new FaultEnvironment(
                 network,
-                isEnclosed && wanted.contains(FaultKind.FULL_DISK)
+                isSandboxed && wanted.contains(FaultKind.FULL_DISK)
                         ? new Disks(NamespaceSandbox.DISKS, keptBytes)
                         : null,
                 wanted.contains(FaultKind.CLOCK_JUMP)
@@ -361,11 +361,11 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private void check(boolean holds, String otherwise) {
         if (!holds) {
-            throw misused(otherwise);
+            throw usageError(otherwise);
         }
     }
 
-    private CommandLine.ParameterException misused(String message) {
+    private CommandLine.ParameterException usageError(String message) {
         return new CommandLine.ParameterException(spec.commandLine(), message);
     }
 

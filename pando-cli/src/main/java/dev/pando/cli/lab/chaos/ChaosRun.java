@@ -27,9 +27,9 @@ import java.util.Set;
 final class ChaosRun {
     private final Settings settings;
     private final Cluster cluster;
-    private final FaultEnvironment surroundings;
+    private final FaultEnvironment faultEnvironment;
     private final CliContext environment;
-    private final ProgressLog narrator;
+    private final ProgressLog progressLog;
     private final Calls calls;
     private final Workload workload;
     private final List<PandoClient> connections = new ArrayList<>();
@@ -75,12 +75,12 @@ final class ChaosRun {
 
     /** @param history receives one line per call */
     ChaosRun(
-            Settings settings, Cluster cluster, FaultEnvironment surroundings, CliContext environment, Writer history) {
+            Settings settings, Cluster cluster, FaultEnvironment faultEnvironment, CliContext environment, Writer history) {
         this.settings = settings;
         this.cluster = cluster;
-        this.surroundings = surroundings;
+        this.faultEnvironment = faultEnvironment;
         this.environment = environment;
-        this.narrator = new ProgressLog(environment);
+        this.progressLog = new ProgressLog(environment);
         this.calls = new Calls(history, System::nanoTime);
         this.workload = switch (settings.workload()) {
             case MAP -> new MapWorkload(settings, calls);
@@ -96,39 +96,39 @@ final class ChaosRun {
     Report run() throws IOException, InterruptedException {
         Availability availability = new Availability();
         Nemesis nemesis = nemesis(availability);
-        narrator.say("seed %d, %d members on %s", settings.seed(), settings.members(), surroundings.label());
+        progressLog.print("seed %d, %d members on %s", settings.seed(), settings.members(), faultEnvironment.label());
         cluster.grow(settings.members());
         try (Member replica = replica()) {
             List<String> violations = new ArrayList<>();
-            long endNs = useAndTorment(clients(replica), nemesis, violations);
+            long endNs = runClientsAndFaults(clients(replica), nemesis, violations);
             if (violations.isEmpty()) {
                 readThroughAll(violations);
             }
             List<Call> all = calls.ended(Call.class);
-            narrator.say("checking %,d calls", all.size());
+            progressLog.print("checking %,d calls", all.size());
             violations.addAll(workload.violations());
             return new Report(
                     settings.seed(),
-                    surroundings.label(),
+                    faultEnvironment.label(),
                     settings.members(),
                     violations,
                     Report.Tally.of(all),
                     nemesis.counts(),
                     availability.until(endNs, all),
                     Gap.longest(all),
-                    narrator.sinceStart());
+                    progressLog.sinceStart());
         } finally {
             connections.forEach(PandoClient::close);
         }
     }
 
     /** Runs the clients and the nemesis. Returns the time at which the nemesis finished or gave up. */
-    private long useAndTorment(List<Runnable> clients, Nemesis nemesis, List<String> violations)
+    private long runClientsAndFaults(List<Runnable> clients, Nemesis nemesis, List<String> violations)
             throws IOException, InterruptedException {
         try (Clients atWork = new Clients(clients, everyNs(clients.size()))) {
             atWork.start();
-            narrator.say("%d clients %s", clients.size(), workload.label());
-            torment(nemesis, violations);
+            progressLog.print("%d clients %s", clients.size(), workload.label());
+            injectFaults(nemesis, violations);
             long endNs = calls.nowNs();
             atWork.end();
             Throwable failure = atWork.failure();
@@ -139,7 +139,7 @@ final class ChaosRun {
         }
     }
 
-    private void torment(Nemesis nemesis, List<String> violations) throws IOException, InterruptedException {
+    private void injectFaults(Nemesis nemesis, List<String> violations) throws IOException, InterruptedException {
         long untilNs = calls.nowNs() + settings.time().toNanos();
         try (Progress progress = Progress.of(environment, "chaos", 100, " %", 1)) {
             nemesis.run(untilNs, part -> progress.stepTo(Math.round(part * 100)));
@@ -154,10 +154,10 @@ final class ChaosRun {
 
     /** Starts the read replica that the in-process client uses. */
     private Member replica() throws IOException {
-        Certificates certificates = surroundings.certificates();
+        Certificates certificates = faultEnvironment.certificates();
         RaftOptions options = settings.raft().ephemeral().readReplica();
         return workload.register(certificates == null ? options.insecure() : options.tls(certificates.ofReplica()))
-                .join(surroundings.network().ownAddress(), addresses());
+                .join(faultEnvironment.network().ownAddress(), addresses());
     }
 
     private List<String> addresses() {
@@ -184,25 +184,25 @@ final class ChaosRun {
                 settings.electionTimeout().multipliedBy(10),
                 calls,
                 availability,
-                narrator);
+                progressLog);
     }
 
     private List<Fault> faults(Random random) {
-        SupportedFaults repertoire =
-                new SupportedFaults(settings.faults(), cluster, surroundings, random, settings.electionTimeout());
-        if (repertoire.faults().isEmpty()) {
+        SupportedFaults supported =
+                new SupportedFaults(settings.faults(), cluster, faultEnvironment, random, settings.electionTimeout());
+        if (supported.faults().isEmpty()) {
             throw new CommandException(
-                    "none of the requested faults is supported here: " + String.join(", ", repertoire.leftOut()));
+                    "none of the requested faults is supported here: " + String.join(", ", supported.skipped()));
         }
-        if (!repertoire.leftOut().isEmpty()) {
-            narrator.say("skipping unsupported faults: %s", String.join(", ", repertoire.leftOut()));
+        if (!supported.skipped().isEmpty()) {
+            progressLog.print("skipping unsupported faults: %s", String.join(", ", supported.skipped()));
         }
-        return repertoire.faults();
+        return supported.faults();
     }
 
     /** Reads the final state through each member, and adds those reads to what is checked. */
     private void readThroughAll(List<String> violations) throws InterruptedException {
-        narrator.say("reading everything through each member");
+        progressLog.print("reading everything through each member");
         int number = settings.clients() + 1;
         for (MemberProcess member : cluster.members()) {
             try (PandoClient connection = cluster.connectTo(member)) {

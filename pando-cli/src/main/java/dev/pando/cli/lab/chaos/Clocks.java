@@ -40,11 +40,11 @@ final class Clocks {
             Files.copy(content, source);
         }
         Clocks clocks = new Clocks(folder.resolve("wallclock.so"), folder);
-        return compiles(source, clocks.library) && clocks.areObeyed() ? Optional.of(clocks) : Optional.empty();
+        return compiles(source, clocks.library) && clocks.preloadWorks() ? Optional.of(clocks) : Optional.empty();
     }
 
     /** Tests that preloading works. It fails for statically linked programs and where preloading is forbidden. */
-    private boolean areObeyed() throws IOException, InterruptedException {
+    private boolean preloadWorks() throws IOException, InterruptedException {
         int nobody = 0;
         List<String> command =
                 with(nobody, new ProgramCommand(List.of("date", "+%s"))).prefix();
@@ -52,8 +52,8 @@ final class Clocks {
         Commands.Ended date = Commands.ended(command);
         long rightSeconds = System.currentTimeMillis() / 1000;
         return date.exitCode() == 0
-                && date.said().matches("\\d{1,18}")
-                && Long.parseLong(date.said()) - rightSeconds > TRIAL.toSeconds() / 2;
+                && date.output().matches("\\d{1,18}")
+                && Long.parseLong(date.output()) - rightSeconds > TRIAL.toSeconds() / 2;
     }
 
     private static boolean compiles(Path source, Path library) throws InterruptedException {

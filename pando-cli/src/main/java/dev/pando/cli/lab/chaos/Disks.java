@@ -16,8 +16,8 @@ final class Disks {
     private static final long BASE_BYTES = 16 << 20;
 
     private static final String FILLER = "filler";
-    private static final int LARGE_PIECE_BYTES = 64 << 10;
-    private static final int SMALL_PIECE_BYTES = 4 << 10;
+    private static final int LARGE_CHUNK_BYTES = 64 << 10;
+    private static final int SMALL_CHUNK_BYTES = 4 << 10;
 
     private final Path folder;
     private final long bytes;
@@ -47,16 +47,16 @@ final class Disks {
     void fill(MemberProcess member) throws IOException {
         try (OutputStream filler = Files.newOutputStream(
                 disk(member.number()).resolve(FILLER), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            fill(filler, LARGE_PIECE_BYTES);
-            fill(filler, SMALL_PIECE_BYTES);
+            fill(filler, LARGE_CHUNK_BYTES);
+            fill(filler, SMALL_CHUNK_BYTES);
         }
     }
 
-    private static void fill(OutputStream filler, int pieceBytes) {
-        byte[] piece = new byte[pieceBytes];
+    private static void fill(OutputStream filler, int chunkBytes) {
+        byte[] chunk = new byte[chunkBytes];
         try {
             while (true) {
-                filler.write(piece);
+                filler.write(chunk);
             }
         } catch (IOException full) {
             // expected: the disk is now full

@@ -16,16 +16,16 @@ interface Fault {
      * @return the injected fault and how to heal it
      * @throws dev.pando.cli.CommandException if the cluster fails a step that it must survive; this is a violation
      */
-    Harm inflict() throws IOException, InterruptedException;
+    Injection inject() throws IOException, InterruptedException;
 
     /** Heals a fault, returning once it is healed. */
-    interface Mending {
-        void mend() throws IOException, InterruptedException;
+    interface Healer {
+        void heal() throws IOException, InterruptedException;
     }
 
     /** Reports whether a fault affected any member. Called once, before healing; may wait a while for the effect. */
     interface Effect {
-        boolean isFelt() throws IOException, InterruptedException;
+        boolean tookEffect() throws IOException, InterruptedException;
     }
 
     /**
@@ -34,21 +34,21 @@ interface Fault {
      * @param what a description for the progress log
      * @param victims the members that are down or cannot reach all others; the rest can reach each other
      * @param effect whether the fault had an effect; a fault without one is not counted
-     * @param mending undoes the fault
+     * @param healer undoes the fault
      */
-    record Harm(String what, Set<MemberProcess> victims, Effect effect, Mending mending) {
-        public Harm {
+    record Injection(String what, Set<MemberProcess> victims, Effect effect, Healer healer) {
+        public Injection {
             victims = Set.copyOf(victims);
         }
 
         /** A fault that always has an effect. */
-        Harm(String what, Set<MemberProcess> victims, Mending mending) {
-            this(what, victims, () -> true, mending);
+        Injection(String what, Set<MemberProcess> victims, Healer healer) {
+            this(what, victims, () -> true, healer);
         }
 
         /** A fault that is already over and needs no healing. */
-        static Harm past(String what) {
-            return new Harm(what, Set.of(), () -> {});
+        static Injection past(String what) {
+            return new Injection(what, Set.of(), () -> {});
         }
     }
 }

@@ -32,14 +32,14 @@ record FaultEnvironment(
     }
 
     @Override
-    public MemberPlacement site(int number) throws IOException {
-        MemberPlacement site = network.site(number);
-        ProgramCommand program = clocks == null ? site.program() : clocks.with(number, site.program());
-        List<String> options = new ArrayList<>(site.options());
+    public MemberPlacement placement(int number) throws IOException {
+        MemberPlacement placement = network.placement(number);
+        ProgramCommand program = clocks == null ? placement.program() : clocks.with(number, placement.program());
+        List<String> options = new ArrayList<>(placement.options());
         if (certificates != null) {
             options.addAll(TlsFileOptions.asArguments(certificates.ofMember(number)));
         }
-        return new MemberPlacement(site.listen(), program, options);
+        return new MemberPlacement(placement.listen(), program, options);
     }
 
     @Override

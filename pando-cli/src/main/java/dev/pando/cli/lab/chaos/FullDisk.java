@@ -14,17 +14,17 @@ final class FullDisk implements Fault {
      * Part of the message that a member logs when its disk is full. A client cannot be used to detect this, because
      * none can connect while a majority is out of space.
      */
-    private static final String COMPLAINT = "has no room for";
+    private static final String DISK_FULL_MESSAGE = "has no room for";
 
     private final Disks disks;
     private final Victims victims;
-    private final Duration patience;
+    private final Duration timeout;
 
-    /** @param patience how long to wait for a member to run out of space */
-    FullDisk(Disks disks, Victims victims, Duration patience) {
+    /** @param timeout how long to wait for a member to run out of space */
+    FullDisk(Disks disks, Victims victims, Duration timeout) {
         this.disks = disks;
         this.victims = victims;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -33,14 +33,14 @@ final class FullDisk implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
+    public Injection inject() throws IOException, InterruptedException {
         List<MemberProcess> full = List.copyOf(victims.some());
-        long before = complaints(full);
+        long before = diskFullMessages(full);
         fill(full);
-        return new Harm(
+        return new Injection(
                 "filled the disks of " + Names.of(full),
                 Set.copyOf(full),
-                () -> isFelt(full, before),
+                () -> tookEffect(full, before),
                 () -> free(full));
     }
 
@@ -51,9 +51,9 @@ final class FullDisk implements Fault {
     }
 
     /** Waits for an out-of-space message. Keeps refilling the disks, so that members cannot reuse space they free. */
-    private boolean isFelt(List<MemberProcess> full, long before) throws IOException, InterruptedException {
-        long endNs = System.nanoTime() + patience.toNanos();
-        while (complaints(full) == before) {
+    private boolean tookEffect(List<MemberProcess> full, long before) throws IOException, InterruptedException {
+        long endNs = System.nanoTime() + timeout.toNanos();
+        while (diskFullMessages(full) == before) {
             if (System.nanoTime() - endNs > 0) {
                 return false;
             }
@@ -63,10 +63,10 @@ final class FullDisk implements Fault {
         return true;
     }
 
-    private static long complaints(List<MemberProcess> members) throws IOException {
+    private static long diskFullMessages(List<MemberProcess> members) throws IOException {
         long count = 0;
         for (MemberProcess member : members) {
-            count += member.countSaid(COMPLAINT);
+            count += member.countErrorLines(DISK_FULL_MESSAGE);
         }
         return count;
     }

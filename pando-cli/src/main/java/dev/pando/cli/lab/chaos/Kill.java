@@ -28,13 +28,13 @@ final class Kill implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
+    public Injection inject() throws IOException, InterruptedException {
         List<MemberProcess> killed = List.copyOf(victims.some());
         boolean again = random.nextInt(100) < AGAIN_PERCENT;
         for (MemberProcess member : killed) {
             member.kill();
         }
-        return new Harm("killed " + Names.of(killed), Set.copyOf(killed), () -> resume(killed, again));
+        return new Injection("killed " + Names.of(killed), Set.copyOf(killed), () -> resume(killed, again));
     }
 
     private void resume(List<MemberProcess> killed, boolean again) throws IOException, InterruptedException {
@@ -48,7 +48,7 @@ final class Kill implements Fault {
             cluster.relaunch(first);
         }
         for (MemberProcess member : killed) {
-            member.awaitUp(Cluster.PATIENCE);
+            member.awaitUp(Cluster.TIMEOUT);
         }
     }
 }

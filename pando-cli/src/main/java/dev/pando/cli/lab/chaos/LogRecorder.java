@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records every entry that a listener receives. Its thread ends when the listener does. */
 final class LogRecorder {
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int TIMEOUT_SECONDS = 60;
 
     private final String who;
 
@@ -26,11 +26,11 @@ final class LogRecorder {
 
     /** Starts recording. */
     static LogRecorder to(Listener listener, String who) {
-        LogRecorder listening = new LogRecorder(who);
-        Thread thread = new Thread(() -> listening.run(listener), "chaos-listener");
+        LogRecorder recorder = new LogRecorder(who);
+        Thread thread = new Thread(() -> recorder.run(listener), "chaos-listener");
         thread.setDaemon(true);
         thread.start();
-        return listening;
+        return recorder;
     }
 
     private void run(Listener listener) {
@@ -56,12 +56,12 @@ final class LogRecorder {
 
     /** Waits up to a minute for the listener to reach an index or end, and returns what it received. */
     synchronized ObservedLog upTo(long index) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (lastIndex < index && !hasEnded) {
             long leftNs = deadlineNs - System.nanoTime();
             if (leftNs <= 0) {
                 return new ObservedLog(
-                        who, List.copyOf(entries), "the remaining entries did not arrive within " + PATIENCE_SECONDS + " s");
+                        who, List.copyOf(entries), "the remaining entries did not arrive within " + TIMEOUT_SECONDS + " s");
             }
             TimeUnit.NANOSECONDS.timedWait(this, leftNs);
         }

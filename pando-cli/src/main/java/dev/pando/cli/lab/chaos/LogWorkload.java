@@ -81,8 +81,8 @@ final class LogWorkload implements Workload {
     @Override
     public List<String> violations() throws InterruptedException {
         List<ObservedLog> readings = new ArrayList<>(ofMembers);
-        for (LogRecorder listening : listeners) {
-            readings.add(listening.upTo(lastAcknowledgedIndex.get()));
+        for (LogRecorder recorder : listeners) {
+            readings.add(recorder.upTo(lastAcknowledgedIndex.get()));
         }
         return LogChecker.violations(calls.ended(AppendCall.class), readings);
     }

@@ -10,7 +10,7 @@ import java.util.Locale;
  * @param client the calling client's number, from 0
  * @param value the value written (unique within a run) or read; {@link #ABSENT} for none
  * @param expected the value that a compare-and-set expects, as this client read it; {@link #ABSENT} for none
- * @param version the key's version in the response; may be {@link #NO_VERSION} or {@link #UNSAID}
+ * @param version the key's version in the response; may be {@link #NO_VERSION} or {@link #UNKNOWN_VERSION}
  * @param startNs when the call started, relative to the start of the run
  * @param endNs when the call returned or was abandoned
  */
@@ -28,7 +28,7 @@ record MapCall(
     static final long ABSENT = 0;
 
     /** Version marker: there was no response, or it contained no version. */
-    static final long UNSAID = -1;
+    static final long UNKNOWN_VERSION = -1;
 
     /** The version of a key that has no value. */
     static final long NO_VERSION = 0;
@@ -55,7 +55,7 @@ record MapCall(
         if (kind == Kind.CAS) {
             put(line, "expected", expected);
         }
-        if (version != UNSAID) {
+        if (version != UNKNOWN_VERSION) {
             line.put("version", version);
         }
         line.put("start", startNs);

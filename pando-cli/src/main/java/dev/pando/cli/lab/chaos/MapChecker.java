@@ -27,16 +27,16 @@ final class MapChecker {
 
     /** Checks the calls of a run. */
     static MapChecker of(Collection<MapCall> calls) {
-        MapChecker judgement = new MapChecker();
-        Map<Long, Long> values = judgement.valuesByVersion(calls);
-        judgement.checkRefusals(calls, values);
+        MapChecker checker = new MapChecker();
+        Map<Long, Long> values = checker.valuesByVersion(calls);
+        checker.checkRejections(calls, values);
         Map<String, List<MapCall>> byKey = new LinkedHashMap<>();
         calls.forEach(call ->
                 byKey.computeIfAbsent(call.key(), key -> new ArrayList<>()).add(call));
         byKey.values()
                 .forEach(ofKey ->
-                        judgement.judge(Histories.of(ofKey, MapChecker::operation, call -> answer(call, values))));
-        return judgement;
+                        checker.checkKey(Histories.of(ofKey, MapChecker::operation, call -> answer(call, values))));
+        return checker;
     }
 
     /** The violations found, one sentence each. */
@@ -45,7 +45,7 @@ final class MapChecker {
     }
 
     /** Checks one key's history. A key is a register, so the check is always conclusive. */
-    private void judge(History history) {
+    private void checkKey(History history) {
         Counterexample why = Linearizability.check(history).counterexample();
         if (why != null) {
             violations.add(why.sentence());
@@ -74,7 +74,7 @@ final class MapChecker {
     }
 
     /** Checks that no compare-and-set was rejected while reporting the very value that it expected. */
-    private void checkRefusals(Collection<MapCall> calls, Map<Long, Long> values) {
+    private void checkRejections(Collection<MapCall> calls, Map<Long, Long> values) {
         for (MapCall call : calls) {
             Long held = heldInstead(call, values);
             if (held != null && held == call.expected()) {
@@ -87,8 +87,8 @@ final class MapChecker {
 
     /** The value that the key held when a compare-and-set was rejected; null if it was not, or the value is unknown. */
     private static @Nullable Long heldInstead(MapCall call, Map<Long, Long> values) {
-        boolean isRefusal = call.kind() == Kind.CAS && call.outcome() == Outcome.FAIL;
-        return isRefusal ? values.get(call.version()) : null;
+        boolean isRejection = call.kind() == Kind.CAS && call.outcome() == Outcome.FAIL;
+        return isRejection ? values.get(call.version()) : null;
     }
 
     private static Operation operation(MapCall call) {

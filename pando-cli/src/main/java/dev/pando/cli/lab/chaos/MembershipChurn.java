@@ -7,12 +7,12 @@ import java.io.IOException;
 /** Fault: a member joins, then a random member leaves, possibly the leader. */
 final class MembershipChurn implements Fault {
     private final Cluster cluster;
-    private final FaultEnvironment surroundings;
+    private final FaultEnvironment faultEnvironment;
     private final Victims victims;
 
-    MembershipChurn(Cluster cluster, FaultEnvironment surroundings, Victims victims) {
+    MembershipChurn(Cluster cluster, FaultEnvironment faultEnvironment, Victims victims) {
         this.cluster = cluster;
-        this.surroundings = surroundings;
+        this.faultEnvironment = faultEnvironment;
         this.victims = victims;
     }
 
@@ -22,11 +22,11 @@ final class MembershipChurn implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
+    public Injection inject() throws IOException, InterruptedException {
         MemberProcess joined = cluster.join();
         MemberProcess leaving = victims.one();
         cluster.leave(leaving);
-        surroundings.forget(leaving);
-        return Harm.past("member %s joined and member %s left".formatted(Names.of(joined), Names.of(leaving)));
+        faultEnvironment.forget(leaving);
+        return Injection.past("member %s joined and member %s left".formatted(Names.of(joined), Names.of(leaving)));
     }
 }

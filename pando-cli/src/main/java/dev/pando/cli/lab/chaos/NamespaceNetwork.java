@@ -23,7 +23,7 @@ final class NamespaceNetwork implements Network {
     private static final int MAX_HOST = 250;
     private static final int PORT = 7001;
     private static final String BRIDGE = "pando0";
-    private static final String NOBODY = "02:00:00:00:00:ff";
+    private static final String UNUSED_MAC = "02:00:00:00:00:ff";
 
     private final ProgramCommand program;
     private final List<String> options;
@@ -69,7 +69,7 @@ final class NamespaceNetwork implements Network {
     }
 
     @Override
-    public MemberPlacement site(int number) throws IOException {
+    public MemberPlacement placement(int number) throws IOException {
         String namespace = namespace(number);
         try {
             run("ip", "netns", "add", namespace);
@@ -108,7 +108,7 @@ final class NamespaceNetwork implements Network {
                 "replace",
                 host(to.number()),
                 "lladdr",
-                NOBODY,
+                UNUSED_MAC,
                 "dev",
                 "eth0",
                 "nud",

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * outlives its parent. Requires root, {@code unshare} and {@code ip}.
  */
 final class NamespaceSandbox {
-    private static final int END_PATIENCE_S = 10;
+    private static final int EXIT_TIMEOUT_S = 10;
     private static final int BUFFER_BYTES = 8 << 10;
 
     /** Holds the network namespace names. A private tmpfs is mounted over it inside the sandbox. */
@@ -43,7 +43,7 @@ final class NamespaceSandbox {
         if (!Stream.of("unshare", "ip", "sh", "mount", "mkdir").allMatch(NamespaceSandbox::isOnPath)) {
             return false;
         }
-        return new ProcessBuilder(enclosed(List.of("sh", "-c", PROBE)))
+        return new ProcessBuilder(sandboxed(List.of("sh", "-c", PROBE)))
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .start()
@@ -59,12 +59,12 @@ final class NamespaceSandbox {
     /** Runs the CLI in the sandbox, forwards its output and returns its exit code. */
     static int run(ProgramCommand program, List<String> arguments, CliContext environment)
             throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(enclosed(program.with(arguments))).start();
+        Process process = new ProcessBuilder(sandboxed(program.with(arguments))).start();
         ShutdownHook hook = ShutdownHook.add("chaos-enclosure", () -> end(process));
         try {
-            Thread errors = new Thread(() -> passOn(process.getErrorStream(), environment.err()), "enclosed-stderr");
+            Thread errors = new Thread(() -> forward(process.getErrorStream(), environment.err()), "enclosed-stderr");
             errors.start();
-            passOn(process.getInputStream(), environment.out());
+            forward(process.getInputStream(), environment.out());
             errors.join();
             return process.waitFor();
         } finally {
@@ -74,7 +74,7 @@ final class NamespaceSandbox {
     }
 
     /** Copies a stream until it ends. */
-    private static void passOn(InputStream from, PrintStream to) {
+    private static void forward(InputStream from, PrintStream to) {
         byte[] bytes = new byte[BUFFER_BYTES];
         try {
             for (int count = from.read(bytes); count >= 0; count = from.read(bytes)) {
@@ -90,7 +90,7 @@ final class NamespaceSandbox {
     static void endWithInput(InputStream in) {
         Thread watch = new Thread(
                 () -> {
-                    passOn(in, new PrintStream(PrintStream.nullOutputStream()));
+                    forward(in, new PrintStream(PrintStream.nullOutputStream()));
                     System.exit(1);
                 },
                 "chaos-stdin");
@@ -98,7 +98,7 @@ final class NamespaceSandbox {
         watch.start();
     }
 
-    private static List<String> enclosed(List<String> command) {
+    private static List<String> sandboxed(List<String> command) {
         List<String> all = new ArrayList<>(List.of("unshare", "--net", "--mount", "--propagation", "private"));
         all.addAll(List.of("--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", SCRIPT, "sh"));
         all.addAll(command);
@@ -108,7 +108,7 @@ final class NamespaceSandbox {
     private static void end(Process process) {
         try {
             process.getOutputStream().close();
-            if (!process.waitFor(END_PATIENCE_S, TimeUnit.SECONDS)) {
+            if (!process.waitFor(EXIT_TIMEOUT_S, TimeUnit.SECONDS)) {
                 process.destroyForcibly(); // the kernel then kills everything in the sandbox
             }
         } catch (IOException | InterruptedException e) {

@@ -1,6 +1,6 @@
 package dev.pando.cli.lab.chaos;
 
-import dev.pando.cli.lab.chaos.Fault.Harm;
+import dev.pando.cli.lab.chaos.Fault.Injection;
 import dev.pando.cli.lab.process.Await;
 import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
@@ -26,11 +26,11 @@ import java.util.function.DoubleConsumer;
  * cluster to serve again. Sometimes two faults are active at once. Not thread-safe.
  */
 final class Nemesis {
-    private static final int MAX_CALM_MS = 3_000;
+    private static final int MAX_IDLE_MS = 3_000;
     private static final int SECOND_PERCENT = 30;
 
     /** The faults that stay active until healed, and so can overlap with another. */
-    private static final Set<FaultKind> STANDING = EnumSet.of(
+    private static final Set<FaultKind> SUSTAINED = EnumSet.of(
             FaultKind.KILL,
             FaultKind.PAUSE,
             FaultKind.PARTITION,
@@ -47,7 +47,7 @@ final class Nemesis {
     private final Duration longest;
     private final Calls calls;
     private final Availability availability;
-    private final ProgressLog narrator;
+    private final ProgressLog progressLog;
     private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
 
     /**
@@ -62,14 +62,14 @@ final class Nemesis {
             Duration longest,
             Calls calls,
             Availability availability,
-            ProgressLog narrator) {
+            ProgressLog progressLog) {
         this.cluster = cluster;
         this.faults = List.copyOf(faults);
         this.random = random;
         this.longest = longest;
         this.calls = calls;
         this.availability = availability;
-        this.narrator = narrator;
+        this.progressLog = progressLog;
     }
 
     /**
@@ -81,8 +81,8 @@ final class Nemesis {
     void run(long untilNs, DoubleConsumer elapsed) throws IOException, InterruptedException {
         availability.majorityIs(true, calls.nowNs());
         while (calls.nowNs() < untilNs) {
-            Thread.sleep(random.nextInt(MAX_CALM_MS));
-            harmAndMend();
+            Thread.sleep(random.nextInt(MAX_IDLE_MS));
+            injectAndHeal();
             elapsed.accept(Math.min(1, calls.nowNs() / (double) untilNs));
         }
     }
@@ -92,27 +92,27 @@ final class Nemesis {
         return Map.copyOf(counts);
     }
 
-    private void harmAndMend() throws IOException, InterruptedException {
-        Map<FaultKind, Harm> harms = new LinkedHashMap<>();
-        FaultKind first = inflict(faults, harms);
+    private void injectAndHeal() throws IOException, InterruptedException {
+        Map<FaultKind, Injection> injections = new LinkedHashMap<>();
+        FaultKind first = inject(faults, injections);
         List<Fault> more = faults.stream()
-                .filter(fault -> STANDING.contains(fault.kind()) && fault.kind() != first)
+                .filter(fault -> SUSTAINED.contains(fault.kind()) && fault.kind() != first)
                 .toList();
-        if (STANDING.contains(first) && !more.isEmpty() && random.nextInt(100) < SECOND_PERCENT) {
-            inflict(more, harms);
+        if (SUSTAINED.contains(first) && !more.isEmpty() && random.nextInt(100) < SECOND_PERCENT) {
+            inject(more, injections);
         }
-        if (STANDING.contains(first)) {
+        if (SUSTAINED.contains(first)) {
             Thread.sleep(random.nextInt((int) longest.toMillis()));
         }
-        for (Map.Entry<FaultKind, Harm> harm : harms.entrySet()) {
-            if (harm.getValue().effect().isFelt()) {
-                counts.merge(harm.getKey(), 1, Integer::sum);
+        for (Map.Entry<FaultKind, Injection> injection : injections.entrySet()) {
+            if (injection.getValue().effect().tookEffect()) {
+                counts.merge(injection.getKey(), 1, Integer::sum);
             }
         }
-        List<Harm> latestFirst = new ArrayList<>(harms.values());
+        List<Injection> latestFirst = new ArrayList<>(injections.values());
         Collections.reverse(latestFirst);
-        for (Harm harm : latestFirst) {
-            harm.mending().mend();
+        for (Injection injection : latestFirst) {
+            injection.healer().heal();
         }
         tellAvailability(List.of());
         awaitService();
@@ -123,18 +123,18 @@ final class Nemesis {
         }
     }
 
-    private FaultKind inflict(List<Fault> choice, Map<FaultKind, Harm> harms) throws IOException, InterruptedException {
+    private FaultKind inject(List<Fault> choice, Map<FaultKind, Injection> injections) throws IOException, InterruptedException {
         Fault fault = choice.get(random.nextInt(choice.size()));
-        Harm harm = fault.inflict();
-        harms.put(fault.kind(), harm);
-        tellAvailability(harms.values());
-        narrator.say("%s", harm.what());
+        Injection injection = fault.inject();
+        injections.put(fault.kind(), injection);
+        tellAvailability(injections.values());
+        progressLog.print("%s", injection.what());
         return fault.kind();
     }
 
-    private void tellAvailability(Collection<Harm> harms) {
+    private void tellAvailability(Collection<Injection> injections) {
         Set<MemberProcess> victims = new HashSet<>();
-        harms.forEach(harm -> victims.addAll(harm.victims()));
+        injections.forEach(injection -> victims.addAll(injection.victims()));
         int members = cluster.members().size();
         availability.majorityIs((members - victims.size()) * 2 > members, calls.nowNs());
     }
@@ -146,10 +146,10 @@ final class Nemesis {
     }
 
     private void awaitService() throws InterruptedException {
-        long mendedNs = calls.nowNs();
+        long healedNs = calls.nowNs();
         Await.until(
                 () -> "a write is acknowledged after all faults were healed",
                 recoveryLimit(),
-                () -> calls.hasAcknowledgedSince(mendedNs));
+                () -> calls.hasAcknowledgedSince(healedNs));
     }
 }

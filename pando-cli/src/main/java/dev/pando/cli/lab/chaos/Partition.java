@@ -47,7 +47,7 @@ final class Partition implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
+    public Injection inject() throws IOException, InterruptedException {
         List<MemberProcess> all = victims.all();
         List<Shape> shapes = shapes(all.size());
         Shape shape = shapes.get(random.nextInt(shapes.size()));
@@ -57,7 +57,7 @@ final class Partition implements Fault {
             network.cut(cut.from(), cut.to());
         }
         Set<MemberProcess> hit = victims(shape, all, firstIsInMajority);
-        return new Harm(
+        return new Injection(
                 "partitioned %s (%s)".formatted(Names.of(hit), shape.name().toLowerCase(Locale.ROOT)), hit, network::heal);
     }
 

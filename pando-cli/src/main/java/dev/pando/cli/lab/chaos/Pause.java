@@ -19,12 +19,12 @@ final class Pause implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
+    public Injection inject() throws IOException, InterruptedException {
         List<MemberProcess> paused = List.copyOf(victims.some());
         for (MemberProcess member : paused) {
             member.pause();
         }
-        return new Harm("paused " + Names.of(paused), Set.copyOf(paused), () -> proceed(paused));
+        return new Injection("paused " + Names.of(paused), Set.copyOf(paused), () -> proceed(paused));
     }
 
     private static void proceed(List<MemberProcess> paused) throws IOException, InterruptedException {

@@ -26,12 +26,12 @@ final class ProxyNetwork implements Network {
     private final Random random;
     private final boolean hasTls;
     /** The proxies, by member number. */
-    private final Map<Integer, FaultProxy> relays = new HashMap<>();
+    private final Map<Integer, FaultProxy> proxies = new HashMap<>();
 
     private final List<Hold> holds = new ArrayList<>();
     private final Set<FaultProxy> slowed = new HashSet<>();
 
-    private record Hold(FaultProxy relay, Caller caller, Direction direction) {}
+    private record Hold(FaultProxy proxy, Caller caller, Direction direction) {}
 
     /**
      * @param random the random source for delays
@@ -49,12 +49,12 @@ final class ProxyNetwork implements Network {
     }
 
     @Override
-    public MemberPlacement site(int number) throws IOException {
+    public MemberPlacement placement(int number) throws IOException {
         String address = MemberProcess.freeAddress();
-        FaultProxy relay = new FaultProxy(random);
-        relay.forwardTo(address);
-        relays.put(number, relay);
-        return new MemberPlacement(address, program, List.of("--advertise", relay.address()));
+        FaultProxy proxy = new FaultProxy(random);
+        proxy.forwardTo(address);
+        proxies.put(number, proxy);
+        return new MemberPlacement(address, program, List.of("--advertise", proxy.address()));
     }
 
     @Override
@@ -70,13 +70,13 @@ final class ProxyNetwork implements Network {
     /** Blocks the direction at both proxies, because either member may have opened a connection. */
     @Override
     public void cut(MemberProcess from, MemberProcess to) {
-        hold(relay(to), Caller.member(from.id()), Direction.TO_MEMBER);
-        hold(relay(from), Caller.member(to.id()), Direction.FROM_MEMBER);
+        hold(proxy(to), Caller.member(from.id()), Direction.TO_MEMBER);
+        hold(proxy(from), Caller.member(to.id()), Direction.FROM_MEMBER);
     }
 
-    private void hold(FaultProxy relay, Caller caller, Direction direction) {
-        relay.hold(caller, direction);
-        holds.add(new Hold(relay, caller, direction));
+    private void hold(FaultProxy proxy, Caller caller, Direction direction) {
+        proxy.hold(caller, direction);
+        holds.add(new Hold(proxy, caller, direction));
     }
 
     @Override
@@ -87,34 +87,34 @@ final class ProxyNetwork implements Network {
     /** Also delays the traffic that the member receives. */
     @Override
     public void slow(MemberProcess member, Duration delay, Duration jitter, int lossPercent) {
-        FaultProxy relay = relay(member);
-        relay.delay(delay, jitter, lossPercent);
-        slowed.add(relay);
+        FaultProxy proxy = proxy(member);
+        proxy.delay(delay, jitter, lossPercent);
+        slowed.add(proxy);
     }
 
     @Override
     public void heal() {
-        holds.forEach(hold -> hold.relay().release(hold.caller(), hold.direction()));
+        holds.forEach(hold -> hold.proxy().release(hold.caller(), hold.direction()));
         holds.clear();
-        slowed.forEach(relay -> relay.delay(Duration.ZERO, Duration.ZERO, 0));
+        slowed.forEach(proxy -> proxy.delay(Duration.ZERO, Duration.ZERO, 0));
         slowed.clear();
     }
 
     @Override
     public void forget(MemberProcess member) {
-        FaultProxy relay = Objects.requireNonNull(relays.remove(member.number()));
-        holds.removeIf(hold -> hold.relay() == relay);
-        slowed.remove(relay);
-        relay.close();
+        FaultProxy proxy = Objects.requireNonNull(proxies.remove(member.number()));
+        holds.removeIf(hold -> hold.proxy() == proxy);
+        slowed.remove(proxy);
+        proxy.close();
     }
 
     @Override
     public void close() {
-        relays.values().forEach(FaultProxy::close);
-        relays.clear();
+        proxies.values().forEach(FaultProxy::close);
+        proxies.clear();
     }
 
-    private FaultProxy relay(MemberProcess member) {
-        return Objects.requireNonNull(relays.get(member.number()), () -> "no proxy for " + member);
+    private FaultProxy proxy(MemberProcess member) {
+        return Objects.requireNonNull(proxies.get(member.number()), () -> "no proxy for " + member);
     }
 }

@@ -7,12 +7,12 @@ import java.io.IOException;
 /** Fault: kills a member, deletes its data and replaces it with a new member. */
 final class Replacement implements Fault {
     private final Cluster cluster;
-    private final FaultEnvironment surroundings;
+    private final FaultEnvironment faultEnvironment;
     private final Victims victims;
 
-    Replacement(Cluster cluster, FaultEnvironment surroundings, Victims victims) {
+    Replacement(Cluster cluster, FaultEnvironment faultEnvironment, Victims victims) {
         this.cluster = cluster;
-        this.surroundings = surroundings;
+        this.faultEnvironment = faultEnvironment;
         this.victims = victims;
     }
 
@@ -22,12 +22,12 @@ final class Replacement implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
+    public Injection inject() throws IOException, InterruptedException {
         MemberProcess lost = victims.one();
         lost.kill();
         lost.deleteData();
         MemberProcess replacement = cluster.replace(lost);
-        surroundings.forget(lost);
-        return Harm.past("deleted the data of member %s and replaced it with member %s".formatted(Names.of(lost), Names.of(replacement)));
+        faultEnvironment.forget(lost);
+        return Injection.past("deleted the data of member %s and replaced it with member %s".formatted(Names.of(lost), Names.of(replacement)));
     }
 }

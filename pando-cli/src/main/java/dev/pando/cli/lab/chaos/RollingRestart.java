@@ -18,15 +18,15 @@ final class RollingRestart implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
+    public Injection inject() throws IOException, InterruptedException {
         for (MemberProcess member : cluster.members()) {
             member.close();
-            int exitCode = member.awaitExit(Cluster.PATIENCE);
+            int exitCode = member.awaitExit(Cluster.TIMEOUT);
             if (exitCode != 0) {
                 throw member.failure("was shut down but exited with code " + exitCode);
             }
             cluster.resume(member);
         }
-        return Harm.past("restarted all members in turn");
+        return Injection.past("restarted all members in turn");
     }
 }

@@ -32,7 +32,7 @@ final class SlowNetwork implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
+    public Injection inject() throws IOException, InterruptedException {
         List<MemberProcess> slowed = List.copyOf(victims.some());
         Duration delay = Duration.ofMillis(1 + random.nextInt(maxDelayMs));
         int loss = random.nextInt(MAX_LOSS_PERCENT + 1);
@@ -41,6 +41,6 @@ final class SlowNetwork implements Fault {
         }
         String what =
                 "delayed the traffic of %s by %,d ms, with %d %% packet loss".formatted(Names.of(slowed), delay.toMillis(), loss);
-        return new Harm(what, Set.of(), network::heal);
+        return new Injection(what, Set.of(), network::heal);
     }
 }

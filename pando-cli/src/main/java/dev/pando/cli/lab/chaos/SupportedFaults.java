@@ -13,22 +13,22 @@ import org.jspecify.annotations.Nullable;
 /** Determines which of the requested faults this run supports, and why the others are skipped. */
 final class SupportedFaults {
     private final Cluster cluster;
-    private final FaultEnvironment surroundings;
+    private final FaultEnvironment faultEnvironment;
     private final Victims victims;
     private final Random random;
     private final Duration electionTimeout;
     private final List<Fault> faults = new ArrayList<>();
-    private final List<String> leftOut = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
 
     /** @param electionTimeout the members' election timeout */
     SupportedFaults(
             Set<FaultKind> wanted,
             Cluster cluster,
-            FaultEnvironment surroundings,
+            FaultEnvironment faultEnvironment,
             Random random,
             Duration electionTimeout) {
         this.cluster = cluster;
-        this.surroundings = surroundings;
+        this.faultEnvironment = faultEnvironment;
         this.victims = new Victims(cluster, random);
         this.random = random;
         this.electionTimeout = electionTimeout;
@@ -40,18 +40,18 @@ final class SupportedFaults {
     }
 
     /** The skipped faults, each with its reason. */
-    List<String> leftOut() {
-        return List.copyOf(leftOut);
+    List<String> skipped() {
+        return List.copyOf(skipped);
     }
 
     private void add(FaultKind kind) {
-        Network network = surroundings.network();
+        Network network = faultEnvironment.network();
         switch (kind) {
             case KILL -> faults.add(new Kill(cluster, victims, random));
             case PAUSE -> faults.add(new Pause(victims));
             case RESTART -> faults.add(new RollingRestart(cluster));
-            case MEMBERSHIP -> faults.add(new MembershipChurn(cluster, surroundings, victims));
-            case REPLACE -> faults.add(new Replacement(cluster, surroundings, victims));
+            case MEMBERSHIP -> faults.add(new MembershipChurn(cluster, faultEnvironment, victims));
+            case REPLACE -> faults.add(new Replacement(cluster, faultEnvironment, victims));
             case PARTITION ->
                 add(
                         kind,
@@ -67,19 +67,19 @@ final class SupportedFaults {
             case FULL_DISK ->
                 add(
                         kind,
-                        surroundings.disks(),
+                        faultEnvironment.disks(),
                         disks -> new FullDisk(disks, victims, electionTimeout.multipliedBy(10)),
                         "requires --network namespaces");
             case CLOCK_JUMP ->
                 add(
                         kind,
-                        surroundings.clocks(),
+                        faultEnvironment.clocks(),
                         clocks -> new ClockJump(clocks, victims, random),
                         "requires a C compiler (cc) and LD_PRELOAD support");
             case AUTHORITY ->
                 add(
                         kind,
-                        surroundings.certificates(),
+                        faultEnvironment.certificates(),
                         certificates -> new CaRotation(cluster, certificates),
                         "requires --tls");
         }
@@ -87,13 +87,13 @@ final class SupportedFaults {
 
     private <T> void add(FaultKind kind, @Nullable T needed, Function<T, Fault> fault, String otherwise) {
         if (needed == null) {
-            leaveOut(kind, otherwise);
+            skip(kind, otherwise);
         } else {
             faults.add(fault.apply(needed));
         }
     }
 
-    private void leaveOut(FaultKind kind, String why) {
-        leftOut.add(kind.label() + " (" + why + ")");
+    private void skip(FaultKind kind, String why) {
+        skipped.add(kind.label() + " (" + why + ")");
     }
 }

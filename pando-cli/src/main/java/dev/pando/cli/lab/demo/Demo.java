@@ -21,14 +21,14 @@ import java.util.Random;
  * and restarts the leader, adds a member and makes the leader leave. Finally it verifies every log. Not thread-safe.
  */
 final class Demo {
-    private static final Duration STALL = Duration.ofSeconds(60);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
     private static final int SMALLEST_THAT_FAILS_OVER = 3;
 
     private final Input input;
     private final Settings settings;
     private final Cluster cluster;
     private final CliContext environment;
-    private final ProgressLog narrator;
+    private final ProgressLog progressLog;
     private final long half;
     private final long beforeKill;
     private final long beforeLeave;
@@ -47,7 +47,7 @@ final class Demo {
         this.settings = settings;
         this.cluster = cluster;
         this.environment = environment;
-        this.narrator = new ProgressLog(environment);
+        this.progressLog = new ProgressLog(environment);
         long lines = input.lines();
         half = (lines + 1) / 2;
         beforeKill = Math.max(half, lines * 8 / 10);
@@ -56,19 +56,19 @@ final class Demo {
     }
 
     Report run() throws IOException, InterruptedException {
-        narrator.say("starting a %,d-member cluster, one process per member", settings.members());
+        progressLog.print("starting a %,d-member cluster, one process per member", settings.members());
         cluster.grow(settings.members());
-        cluster.members().forEach(member -> narrator.say("  %s", member));
-        narrator.say("appending %,d lines (%,d bytes) through all members concurrently", input.lines(), input.bytes());
+        cluster.members().forEach(member -> progressLog.print("  %s", member));
+        progressLog.print("appending %,d lines (%,d bytes) through all members concurrently", input.lines(), input.bytes());
         Gate gate = new Gate(settings.killFor().isZero() ? beforeKill : 0);
         try (Progress progress = Progress.of(environment, "append", Math.max(1, input.lines()), " lines", 1);
                 Senders senders = new Senders(input, clients(), gate, progress::stepTo)) {
             Events events = appendThroughEvents(senders, gate);
             progress.end();
-            narrator.say(
+            progressLog.print(
                     "all lines acknowledged; reading back %,d logs to verify them",
                     cluster.members().size());
-            Verification.Findings findings = new ReadBack(cluster, environment, STALL).verify(input, senders);
+            Verification.Findings findings = new ReadBack(cluster, environment, STALL_TIMEOUT).verify(input, senders);
             return new Report(
                     input.lines(),
                     findings.difference(),
@@ -77,7 +77,7 @@ final class Demo {
                     events.join(),
                     events.leave(),
                     events.appendsPerSecond(),
-                    narrator.sinceStart(),
+                    progressLog.sinceStart(),
                     null);
         }
     }
@@ -96,18 +96,18 @@ final class Demo {
         long sendingNs = System.nanoTime();
         senders.start();
         killAtRandom(gate);
-        acknowledgements.awaitCount(half, STALL);
+        acknowledgements.awaitCount(half, STALL_TIMEOUT);
         double undisturbedSeconds = (System.nanoTime() - sendingNs) / 1e9;
         long appendsPerSecond = Math.round(acknowledgements.count() / undisturbedSeconds);
 
         Duration failover = killLeader(senders, gate);
         Duration join = join();
         if (beforeLeave == input.lines()) {
-            acknowledgements.awaitCount(input.lines(), STALL);
+            acknowledgements.awaitCount(input.lines(), STALL_TIMEOUT);
         }
         Duration leave = letLeaderLeave();
         gate.openTo(input.lines());
-        acknowledgements.awaitCount(input.lines(), STALL);
+        acknowledgements.awaitCount(input.lines(), STALL_TIMEOUT);
         return new Events(failover, join, leave, appendsPerSecond);
     }
 
@@ -118,10 +118,10 @@ final class Demo {
         if (settings.killFor().isZero()) {
             return;
         }
-        narrator.say("killing members at random for %,d s", settings.killFor().toSeconds());
+        progressLog.print("killing members at random for %,d s", settings.killFor().toSeconds());
         RandomKills kills = new RandomKills(
                 cluster, new Random(settings.seed()), elapsed -> gate.openTo((long) (elapsed * beforeKill)));
-        narrator.say("killed and restarted a member %,d times", kills.run(settings.killFor()));
+        progressLog.print("killed and restarted a member %,d times", kills.run(settings.killFor()));
     }
 
     /**
@@ -141,13 +141,13 @@ final class Demo {
             cluster.resume(member);
         }
         long answeredNs = half < input.lines()
-                ? senders.acknowledgements().awaitFirstSinceMark(STALL)
+                ? senders.acknowledgements().awaitFirstSinceMark(STALL_TIMEOUT)
                 : firstEntryAfter(leader.term());
         Duration failover = Duration.ofNanos(answeredNs - killedNs);
-        narrator.say("killed the leader, %s, with SIGKILL: appends resumed after %,d ms", member, failover.toMillis());
+        progressLog.print("killed the leader, %s, with SIGKILL: appends resumed after %,d ms", member, failover.toMillis());
         if (failsOver) {
             cluster.resume(member);
-            narrator.say("restarted the killed member");
+            progressLog.print("restarted the killed member");
         }
         return failover;
     }
@@ -159,12 +159,12 @@ final class Demo {
                 .toList();
         try (PandoClient client = cluster.connect(running);
                 Listener entries = client.tail(1, true)) {
-            Optional<Entry> entry = entries.poll(STALL);
+            Optional<Entry> entry = entries.poll(STALL_TIMEOUT);
             while (entry.isPresent() && entry.get().term() <= term) {
-                entry = entries.poll(STALL);
+                entry = entries.poll(STALL_TIMEOUT);
             }
             if (entry.isEmpty()) {
-                throw new CommandException("no new leader committed an entry within " + STALL.toSeconds() + " s");
+                throw new CommandException("no new leader committed an entry within " + STALL_TIMEOUT.toSeconds() + " s");
             }
             return System.nanoTime();
         }
@@ -174,7 +174,7 @@ final class Demo {
         long joiningNs = System.nanoTime();
         MemberProcess joined = cluster.join();
         Duration took = Duration.ofNanos(System.nanoTime() - joiningNs);
-        narrator.say("%s joined in %,d ms, including process startup", joined, took.toMillis());
+        progressLog.print("%s joined in %,d ms, including process startup", joined, took.toMillis());
         return took;
     }
 
@@ -182,7 +182,7 @@ final class Demo {
     private Duration letLeaderLeave() throws InterruptedException {
         MemberProcess leader = cluster.leader().member();
         Duration took = cluster.leave(leader);
-        narrator.say("the leader, %s, left in %,d ms", leader, took.toMillis());
+        progressLog.print("the leader, %s, left in %,d ms", leader, took.toMillis());
         return took;
     }
 }

@@ -145,20 +145,20 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void checkUsage() {
         if (!scenario.canHave(members())) {
-            throw misused("--members must be %s with --scenario %s, not %d"
+            throw usageError("--members must be %s with --scenario %s, not %d"
                     .formatted(scenario.memberRange(), scenario.label(), members()));
         }
         if (lines < 0) {
-            throw misused("--lines must be 0 or more, not " + lines);
+            throw usageError("--lines must be 0 or more, not " + lines);
         }
         if (scenario == Scenario.DEFAULT && rounds != null) {
-            throw misused("--rounds requires a --scenario other than default");
+            throw usageError("--rounds requires a --scenario other than default");
         }
         if (rounds() < 1 || rounds() > MAX_ROUNDS) {
-            throw misused("--rounds must be 1 to " + MAX_ROUNDS + ", not " + rounds());
+            throw usageError("--rounds must be 1 to " + MAX_ROUNDS + ", not " + rounds());
         }
         if (scenario != Scenario.DEFAULT && !killFor.isZero()) {
-            throw misused("--kill-for works only with --scenario default");
+            throw usageError("--kill-for works only with --scenario default");
         }
     }
 
@@ -179,7 +179,7 @@ public final class DemoCommand implements Callable<Integer> {
         Report report = Supervision.of(cluster, workspace, () -> report(input, cluster));
         if (!report.ok()) {
             workspace.keep();
-            environment.err().println("pando demo: " + report.trouble());
+            environment.err().println("pando demo: " + report.failureSummary());
             environment.err().println("the members' directories are kept in " + workspace.folder());
         }
         environment.out().print(json ? Json.line(report.json()) + System.lineSeparator() : report.text());
@@ -193,7 +193,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         return new ScenarioRun(
                         input,
-                        new ScenarioRun.Settings(scenario, members(), rounds(), seed, Cluster.PATIENCE),
+                        new ScenarioRun.Settings(scenario, members(), rounds(), seed, Cluster.TIMEOUT),
                         cluster,
                         environment)
                 .run();
@@ -224,7 +224,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private CommandLine.ParameterException misused(String message) {
+    private CommandLine.ParameterException usageError(String message) {
         return new CommandLine.ParameterException(spec.commandLine(), message);
     }
 }

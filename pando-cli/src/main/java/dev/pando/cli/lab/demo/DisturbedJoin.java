@@ -17,14 +17,14 @@ import java.util.concurrent.CompletionException;
 
 /** Joins a second member to the seed member, and kills one of the two if the kill is planned for the join. */
 final class DisturbedJoin {
-    private final ScenarioDriver operator;
+    private final ScenarioDriver driver;
     private final Cluster cluster;
     private final MemberProcess seed;
     private final PlannedKill kill;
 
-    DisturbedJoin(ScenarioDriver operator, MemberProcess seed, PlannedKill kill) {
-        this.operator = operator;
-        this.cluster = operator.cluster();
+    DisturbedJoin(ScenarioDriver driver, MemberProcess seed, PlannedKill kill) {
+        this.driver = driver;
+        this.cluster = driver.cluster();
         this.seed = seed;
         this.kill = kill;
     }
@@ -32,43 +32,43 @@ final class DisturbedJoin {
     /** Runs the join and returns the member that finally joined. */
     MemberProcess run() throws IOException, InterruptedException {
         long startNs = System.nanoTime();
-        MemberProcess joiner = cluster.beginToJoin();
+        MemberProcess joiner = cluster.startJoin();
         if (!kill.step().isOfJoin()) {
-            joiner.awaitUp(operator.limit());
-        } else if (kill.givesUpJoin()) {
-            joiner = giveUp(joiner);
+            joiner.awaitUp(driver.limit());
+        } else if (kill.abandonsJoin()) {
+            joiner = abandonJoin(joiner);
         } else {
             disturb(joiner);
         }
-        operator.tally().joined(Duration.ofNanos(System.nanoTime() - startNs));
+        driver.stats().joined(Duration.ofNanos(System.nanoTime() - startNs));
         return joiner;
     }
 
     private void disturb(MemberProcess joiner) throws IOException, InterruptedException {
         awaitKill(joiner);
         if (kill.isOfSeed()) {
-            operator.kill(seed);
-            operator.resume(seed);
+            driver.kill(seed);
+            driver.resume(seed);
         } else {
-            operator.kill(joiner);
-            cluster.goOnJoining(joiner);
+            driver.kill(joiner);
+            cluster.continueJoin(joiner);
         }
-        operator.awaitService();
-        joiner.awaitUp(operator.limit());
+        driver.awaitService();
+        joiner.awaitUp(driver.limit());
     }
 
     /** Kills the joiner, abandons its join and adds another member instead. */
-    private MemberProcess giveUp(MemberProcess joiner) throws IOException, InterruptedException {
+    private MemberProcess abandonJoin(MemberProcess joiner) throws IOException, InterruptedException {
         awaitKill(joiner);
-        operator.kill(joiner);
-        removeIfLetIn(joiner);
+        driver.kill(joiner);
+        removeIfAdded(joiner);
         cluster.forget(joiner);
-        MemberProcess other = cluster.beginToJoin();
-        operator.awaitService();
-        other.awaitUp(operator.limit());
-        removeIfLetIn(joiner); // its join request may have been in flight when it was killed
+        MemberProcess other = cluster.startJoin();
+        driver.awaitService();
+        other.awaitUp(driver.limit());
+        removeIfAdded(joiner); // its join request may have been in flight when it was killed
         joiner.deleteData();
-        operator.tally().undone();
+        driver.stats().undone();
         return other;
     }
 
@@ -80,15 +80,15 @@ final class DisturbedJoin {
 
     private void awaitStep(MemberProcess joiner) throws InterruptedException {
         switch (kill.step()) {
-            case LET_IN, VOTER -> {
+            case ADDED, VOTER -> {
                 try (PandoClient client = cluster.connect(List.of(seed.address()))) {
                     Await.until(
                             () -> "%s (joiner: %s, seed: %s)".formatted(kill.step(), joiner, seed),
-                            operator.limit(),
+                            driver.limit(),
                             () -> isThere(joiner, client));
                 }
             }
-            case JOINED -> joiner.awaitUp(operator.limit());
+            case JOINED -> joiner.awaitUp(driver.limit());
             default -> {
                 // the process is already launched
             }
@@ -100,7 +100,7 @@ final class DisturbedJoin {
             throw joiner.failure("exited while joining");
         }
         return find(joiner, client)
-                .filter(member -> kill.step() == PlannedKill.Step.LET_IN || ScenarioDriver.isVoter(member))
+                .filter(member -> kill.step() == PlannedKill.Step.ADDED || ScenarioDriver.isVoter(member))
                 .isPresent();
     }
 
@@ -108,12 +108,12 @@ final class DisturbedJoin {
      * Removes the joiner if it was added. Its data must be kept until then: if it became a voter, it has to be
      * restarted before the removal can commit.
      */
-    private void removeIfLetIn(MemberProcess joiner) throws IOException, InterruptedException {
+    private void removeIfAdded(MemberProcess joiner) throws IOException, InterruptedException {
         try (PandoClient client = cluster.connect(List.of(seed.address()))) {
             Optional<MemberStatus> found = find(joiner, client);
             if (found.isPresent()) {
                 remove(joiner, client, client.removeAsync(found.get().id()));
-                operator.narrator().say("removed %s, which had already been added to the cluster", joiner);
+                driver.progressLog().print("removed %s, which had already been added to the cluster", joiner);
             }
         }
     }
@@ -122,14 +122,14 @@ final class DisturbedJoin {
             throws IOException, InterruptedException {
         Await.until(
                 () -> joiner + ", which was killed while joining, is removed or becomes a voter",
-                operator.limit(),
+                driver.limit(),
                 () -> removal.isDone()
                         || find(joiner, client).filter(ScenarioDriver::isVoter).isPresent());
         if (!removal.isDone()) {
             // With two voters, neither can commit alone.
-            cluster.goOnJoining(joiner);
-            Await.until(() -> joiner + ", a voter, is removed", operator.limit(), removal::isDone);
-            if (joiner.awaitExit(operator.limit()) < 0) {
+            cluster.continueJoin(joiner);
+            Await.until(() -> joiner + ", a voter, is removed", driver.limit(), removal::isDone);
+            if (joiner.awaitExit(driver.limit()) < 0) {
                 throw joiner.failure("was removed but did not exit");
             }
         }

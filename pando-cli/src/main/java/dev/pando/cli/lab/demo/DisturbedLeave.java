@@ -22,16 +22,16 @@ final class DisturbedLeave {
     /** Longer than a client keeps retrying. */
     private static final Duration LEAVE_LIMIT = Duration.ofSeconds(100);
 
-    private final ScenarioDriver operator;
+    private final ScenarioDriver driver;
     private final Cluster cluster;
     private final MemberProcess leaver;
     private final MemberProcess stayer;
     private final MemberProcess victim;
     private final PlannedKill kill;
 
-    DisturbedLeave(ScenarioDriver operator, MemberProcess seed, MemberProcess joiner, PlannedKill kill) {
-        this.operator = operator;
-        this.cluster = operator.cluster();
+    DisturbedLeave(ScenarioDriver driver, MemberProcess seed, MemberProcess joiner, PlannedKill kill) {
+        this.driver = driver;
+        this.cluster = driver.cluster();
         this.leaver = kill.seedLeaves() ? seed : joiner;
         this.stayer = kill.seedLeaves() ? joiner : seed;
         this.victim = kill.isOfSeed() ? seed : joiner;
@@ -44,18 +44,18 @@ final class DisturbedLeave {
                 PandoClient observer = cluster.connect(List.of(stayer.address()))) {
             CompletableFuture<Void> leaving = leave(client);
             disturb(leaving, client, observer);
-            if (kill.givesUpLeave()) {
-                leaveAfterAll(observer);
+            if (kill.abandonsLeave()) {
+                retryLeave(observer);
             } else {
                 Await.until(() -> leaver + " has left", LEAVE_LIMIT, leaving::isDone);
                 check(leaving);
             }
         }
-        operator.tally().left(Duration.ofNanos(System.nanoTime() - startNs));
+        driver.stats().left(Duration.ofNanos(System.nanoTime() - startNs));
         awaitEnd();
         cluster.forget(leaver);
         leaver.deleteData();
-        operator.awaitService();
+        driver.awaitService();
     }
 
     private static CompletableFuture<Void> leave(PandoClient client) {
@@ -71,18 +71,18 @@ final class DisturbedLeave {
         if (kill.step() == PlannedKill.Step.REMOVED) {
             Await.until(
                     () -> leaver + " is removed from the membership",
-                    operator.limit(),
+                    driver.limit(),
                     () -> leaving.isDone() || !isThere(observer));
         }
         Thread.sleep(kill.delayMs());
-        operator.kill(victim);
-        if (kill.givesUpLeave()) {
+        driver.kill(victim);
+        if (kill.abandonsLeave()) {
             client.close();
         }
         if (victim == leaver) {
             cluster.relaunch(leaver); // if it has already left, it exits immediately
         } else {
-            operator.resume(stayer);
+            driver.resume(stayer);
         }
     }
 
@@ -97,7 +97,7 @@ final class DisturbedLeave {
     }
 
     /** Finishes an abandoned leave: requests it again unless the first request took effect. */
-    private void leaveAfterAll(PandoClient observer) throws InterruptedException {
+    private void retryLeave(PandoClient observer) throws InterruptedException {
         AtomicBoolean wasStillThere = new AtomicBoolean();
         Await.until(() -> leaver + " has left on a second attempt", LEAVE_LIMIT, () -> {
             if (!isThere(observer)) {
@@ -112,9 +112,9 @@ final class DisturbedLeave {
             return false;
         });
         if (wasStillThere.get()) {
-            operator.tally().undone();
+            driver.stats().undone();
         }
-        operator.narrator().say("%s %s", leaver, wasStillThere.get() ? "left on a second attempt" : "had already left");
+        driver.progressLog().print("%s %s", leaver, wasStillThere.get() ? "left on a second attempt" : "had already left");
     }
 
     /** Whether the leaver is still a member, or its removal is not known to be committed. */
@@ -130,17 +130,17 @@ final class DisturbedLeave {
     }
 
     private void awaitEnd() throws InterruptedException {
-        int exitCode = leaver.awaitExit(operator.limit());
+        int exitCode = leaver.awaitExit(driver.limit());
         if (exitCode < 0) {
             throw leaver.failure("left but did not exit");
         }
-        if (exitCode != ExitCode.OK.code() && exitCode != ExitCode.REMOVED.code() && !wasToldByItsData()) {
+        if (exitCode != ExitCode.OK.code() && exitCode != ExitCode.REMOVED.code() && !wasRemovalPersisted()) {
             throw leaver.failure("left but exited with code " + exitCode);
         }
     }
 
     /** Whether the restart was rejected because the member had persisted its removal before it was killed. */
-    private boolean wasToldByItsData() {
-        return leaver.lastWords().contains("was removed from its cluster, or left it");
+    private boolean wasRemovalPersisted() {
+        return leaver.lastErrorLine().contains("was removed from its cluster, or left it");
     }
 }

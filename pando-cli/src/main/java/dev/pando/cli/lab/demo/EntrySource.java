@@ -16,15 +16,15 @@ interface EntrySource {
     void read(long lastIndex, Consumer<Entry> consumer);
 
     /** Returns one member's own copy of the log. */
-    static EntrySource of(PandoFacade library, String address, Duration patience) {
+    static EntrySource of(PandoFacade library, String address, Duration timeout) {
         return (lastIndex, consumer) -> {
-            try (PandoClient client = library.connect(List.of(address), patience);
+            try (PandoClient client = library.connect(List.of(address), timeout);
                     Listener entries = client.tail(1, true)) {
                 for (long index = 1; index <= lastIndex; index++) {
                     long expected = index;
-                    Entry entry = entries.poll(patience)
+                    Entry entry = entries.poll(timeout)
                             .orElseThrow(() -> new CommandException("the member at %s did not return entry %,d within %d s"
-                                    .formatted(address, expected, patience.toSeconds())));
+                                    .formatted(address, expected, timeout.toSeconds())));
                     if (entry.index() != expected) {
                         throw new CommandException("the member at %s returned entry %,d instead of entry %,d"
                                 .formatted(address, entry.index(), expected));

@@ -9,35 +9,35 @@ import java.util.List;
  * alternately until one member remains.
  */
 final class GrowShrink implements Rounds {
-    private final ScenarioDriver operator;
-    private final int most;
+    private final ScenarioDriver driver;
+    private final int maxMembers;
 
-    /** @param most the maximum cluster size */
-    GrowShrink(ScenarioDriver operator, int most) {
-        this.operator = operator;
-        this.most = most;
+    /** @param maxMembers the maximum cluster size */
+    GrowShrink(ScenarioDriver driver, int maxMembers) {
+        this.driver = driver;
+        this.maxMembers = maxMembers;
     }
 
     @Override
     public void run(int number) throws IOException, InterruptedException {
-        operator.join(most - 1);
-        operator.awaitAllVoters();
-        operator.compareLogs();
+        driver.join(maxMembers - 1);
+        driver.awaitAllVoters();
+        driver.compareLogs();
         boolean isLeadersTurn = true;
-        while (operator.cluster().members().size() > 1) {
-            operator.leave(isLeadersTurn ? leader() : follower());
+        while (driver.cluster().members().size() > 1) {
+            driver.leave(isLeadersTurn ? leader() : follower());
             isLeadersTurn = !isLeadersTurn;
         }
-        operator.awaitSenders();
+        driver.awaitSenders();
     }
 
     private MemberProcess leader() throws InterruptedException {
-        return operator.cluster().leader().member();
+        return driver.cluster().leader().member();
     }
 
     private MemberProcess follower() throws InterruptedException {
         MemberProcess leader = leader();
-        List<MemberProcess> members = operator.cluster().members();
+        List<MemberProcess> members = driver.cluster().members();
         return members.get(0) == leader ? members.get(1) : members.get(0);
     }
 }

@@ -23,7 +23,7 @@ final class LogCheck implements Consumer<Entry>, AutoCloseable {
     private final Set<Integer> differing = new TreeSet<>();
     private final MessageDigest digest = Sha256.create();
     private long entries;
-    private long strangers;
+    private long unknownSessionEntries;
 
     /** @param senderOfSession maps each client session to its sender */
     LogCheck(Input input, int senders, Map<Long, Integer> senderOfSession) throws IOException {
@@ -42,7 +42,7 @@ final class LogCheck implements Consumer<Entry>, AutoCloseable {
         }
         Integer sender = senderOfSession.get(entry.session());
         if (sender == null) {
-            strangers++;
+            unknownSessionEntries++;
         } else if (!differing.contains(sender) && !Arrays.equals(nextLine(sender), entry.payload())) {
             differing.add(sender);
         }
@@ -55,7 +55,7 @@ final class LogCheck implements Consumer<Entry>, AutoCloseable {
                 differing.add(sender);
             }
         }
-        return new Result(entries, Sha256.hex(digest.digest(), 32), strangers, Set.copyOf(differing));
+        return new Result(entries, Sha256.hex(digest.digest(), 32), unknownSessionEntries, Set.copyOf(differing));
     }
 
     @Override
@@ -78,8 +78,8 @@ final class LogCheck implements Consumer<Entry>, AutoCloseable {
      *
      * @param entries the number of entries of all kinds
      * @param digest the digest of the encoded entries; equal for equal logs
-     * @param strangers the number of data entries whose session belongs to no sender
+     * @param unknownSessionEntries the number of data entries whose session belongs to no sender
      * @param differing the senders whose entries are not exactly their lines, in order
      */
-    record Result(long entries, String digest, long strangers, Set<Integer> differing) {}
+    record Result(long entries, String digest, long unknownSessionEntries, Set<Integer> differing) {}
 }

@@ -9,31 +9,31 @@ import java.util.function.Supplier;
  * restarts the joiner or the seed member at some step. With two voters, every commit needs both.
  */
 final class OneTwoOne implements Rounds {
-    private final ScenarioDriver operator;
+    private final ScenarioDriver driver;
     private final Supplier<PlannedKill> kills;
 
     /** @param kills supplies the kill for each round */
-    OneTwoOne(ScenarioDriver operator, Supplier<PlannedKill> kills) {
-        this.operator = operator;
+    OneTwoOne(ScenarioDriver driver, Supplier<PlannedKill> kills) {
+        this.driver = driver;
         this.kills = kills;
     }
 
     @Override
     public void run(int number) throws IOException, InterruptedException {
         PlannedKill kill = kills.get();
-        MemberProcess seed = operator.cluster().members().get(0);
-        operator.narrator().say("round %,d: %s", number, kill);
-        MemberProcess joiner = new DisturbedJoin(operator, seed, kill).run();
-        operator.awaitAllVoters();
-        operator.compareLogs();
+        MemberProcess seed = driver.cluster().members().get(0);
+        driver.progressLog().print("round %,d: %s", number, kill);
+        MemberProcess joiner = new DisturbedJoin(driver, seed, kill).run();
+        driver.awaitAllVoters();
+        driver.compareLogs();
         // A client that has not learned of the joiner would have no member to connect to once the seed leaves.
-        operator.awaitSenders();
+        driver.awaitSenders();
         if (kill.step().isOfJoin()) {
-            operator.leave(kill.seedLeaves() ? seed : joiner);
+            driver.leave(kill.seedLeaves() ? seed : joiner);
         } else {
-            new DisturbedLeave(operator, seed, joiner, kill).run();
+            new DisturbedLeave(driver, seed, joiner, kill).run();
         }
-        operator.awaitAllVoters();
-        operator.awaitSenders();
+        driver.awaitAllVoters();
+        driver.awaitSenders();
     }
 }

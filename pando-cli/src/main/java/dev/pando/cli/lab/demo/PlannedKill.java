@@ -8,15 +8,15 @@ import java.util.Random;
  * @param step the step of the join or leave that triggers the kill
  * @param delayMs the delay between that step and the kill
  * @param isOfSeed true to kill the seed member, false to kill the joiner
- * @param isGivenUp whether the victim's own join or leave, if it has one in progress, is abandoned or continued
+ * @param isAbandoned whether the victim's own join or leave, if it has one in progress, is abandoned or continued
  * @param seedLeaves true if the seed member leaves, false if the joiner does
  */
-record PlannedKill(Step step, int delayMs, boolean isOfSeed, boolean isGivenUp, boolean seedLeaves) {
+record PlannedKill(Step step, int delayMs, boolean isOfSeed, boolean isAbandoned, boolean seedLeaves) {
 
     /** The steps of a join or leave that can trigger the kill. */
     enum Step {
         LAUNCHED("the joiner's process was launched", true, 1500),
-        LET_IN("the joiner was added to the cluster", true, 50),
+        ADDED("the joiner was added to the cluster", true, 50),
         VOTER("the joiner became a voter", true, 50),
         JOINED("the joiner reported that it is up", true, 50),
         ASKED("the leave was requested", false, 50),
@@ -44,7 +44,7 @@ record PlannedKill(Step step, int delayMs, boolean isOfSeed, boolean isGivenUp, 
         }
     }
 
-    static PlannedKill draw(Random random) {
+    static PlannedKill random(Random random) {
         Step step = Step.values()[random.nextInt(Step.values().length)];
         return new PlannedKill(
                 step,
@@ -55,13 +55,13 @@ record PlannedKill(Step step, int delayMs, boolean isOfSeed, boolean isGivenUp, 
     }
 
     /** Whether the victim's join is abandoned. */
-    boolean givesUpJoin() {
-        return isGivenUp && step.isOfJoin && !isOfSeed && step != Step.JOINED;
+    boolean abandonsJoin() {
+        return isAbandoned && step.isOfJoin && !isOfSeed && step != Step.JOINED;
     }
 
     /** Whether the victim's leave request is abandoned, so that it must be asked to leave again. */
-    boolean givesUpLeave() {
-        return isGivenUp && !step.isOfJoin && isOfSeed == seedLeaves;
+    boolean abandonsLeave() {
+        return isAbandoned && !step.isOfJoin && isOfSeed == seedLeaves;
     }
 
     @Override
@@ -72,6 +72,6 @@ record PlannedKill(Step step, int delayMs, boolean isOfSeed, boolean isGivenUp, 
                         isOfSeed ? "seed" : "joiner",
                         delayMs,
                         step,
-                        givesUpJoin() || givesUpLeave() ? ", and its membership change is abandoned" : "");
+                        abandonsJoin() || abandonsLeave() ? ", and its membership change is abandoned" : "");
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.DoubleConsumer;
  * member again while it is starting.
  */
 final class RandomKills {
-    private static final int MAX_CALM_MS = 3_000;
+    private static final int MAX_IDLE_MS = 3_000;
     private static final int MAX_DOWN_MS = 1_500;
     private static final int TICK_MS = 10;
 
@@ -38,7 +38,7 @@ final class RandomKills {
         duration = time;
         startNs = System.nanoTime();
         while (elapsedPart() < 1) {
-            pause(random.nextInt(MAX_CALM_MS));
+            pause(random.nextInt(MAX_IDLE_MS));
             killSome();
         }
         elapsed.accept(1);
@@ -61,7 +61,7 @@ final class RandomKills {
             cluster.relaunch(again);
         }
         for (MemberProcess victim : victims) {
-            victim.awaitUp(Cluster.PATIENCE);
+            victim.awaitUp(Cluster.TIMEOUT);
         }
     }
 

@@ -18,13 +18,13 @@ import java.util.OptionalLong;
 final class ReadBack {
     private final Cluster cluster;
     private final CliContext environment;
-    private final Duration patience;
+    private final Duration timeout;
 
-    /** @param patience how long to wait for a member to return an entry */
-    ReadBack(Cluster cluster, CliContext environment, Duration patience) {
+    /** @param timeout how long to wait for a member to return an entry */
+    ReadBack(Cluster cluster, CliContext environment, Duration timeout) {
         this.cluster = cluster;
         this.environment = environment;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** @param input all lines that were sent */
@@ -36,7 +36,7 @@ final class ReadBack {
         }
         List<EntrySource> logs = new ArrayList<>();
         for (MemberProcess member : cluster.members()) {
-            logs.add(EntrySource.of(environment.library(), member.address(), patience));
+            logs.add(EntrySource.of(environment.library(), member.address(), timeout));
         }
         Map<Long, Integer> senderOfSession = sessions(senders.firstIndexes(), leader);
         long entries = lastIndex * logs.size();
@@ -61,7 +61,7 @@ final class ReadBack {
 
     private long sessionAt(PandoClient client, long index) {
         try (Listener entries = client.tail(index, true)) {
-            return entries.poll(patience)
+            return entries.poll(timeout)
                     .orElseThrow(() ->
                             new CommandException("cannot read entry %,d, although it was acknowledged".formatted(index)))
                     .session();

@@ -30,14 +30,14 @@ record Report(
         @Nullable Duration leave,
         long appendsPerSecond,
         Duration took,
-        @Nullable ScenarioFigures scenario) {
+        @Nullable ScenarioMetrics scenario) {
 
     boolean ok() {
         return difference.equals(Difference.NONE) && logsIdentical;
     }
 
     /** Describes the failure when the result is not {@link #ok}. */
-    String trouble() {
+    String failureSummary() {
         return "%,d entries are missing, %,d out of order, %,d repeated, %,d were never sent; the members' logs %s"
                 .formatted(
                         difference.missing(),

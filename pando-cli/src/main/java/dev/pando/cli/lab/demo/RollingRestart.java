@@ -8,29 +8,29 @@ import java.io.IOException;
  * restarts it once the others are serving without it.
  */
 final class RollingRestart implements Rounds {
-    private final ScenarioDriver operator;
+    private final ScenarioDriver driver;
     private boolean isKillNext = true;
 
-    RollingRestart(ScenarioDriver operator) {
-        this.operator = operator;
+    RollingRestart(ScenarioDriver driver) {
+        this.driver = driver;
     }
 
     @Override
     public void run(int number) throws IOException, InterruptedException {
-        for (MemberProcess member : operator.cluster().members()) {
+        for (MemberProcess member : driver.cluster().members()) {
             if (isKillNext) {
-                operator.kill(member);
-                operator.narrator().say("%s killed", member);
-                operator.awaitService();
+                driver.kill(member);
+                driver.progressLog().print("%s killed", member);
+                driver.awaitService();
             } else {
-                operator.close(member);
-                operator.narrator().say("%s shut down gracefully", member);
+                driver.close(member);
+                driver.progressLog().print("%s shut down gracefully", member);
             }
             isKillNext = !isKillNext;
-            operator.awaitSenders();
-            operator.resume(member);
-            operator.awaitAllVoters();
+            driver.awaitSenders();
+            driver.resume(member);
+            driver.awaitAllVoters();
         }
-        operator.compareLogs();
+        driver.compareLogs();
     }
 }

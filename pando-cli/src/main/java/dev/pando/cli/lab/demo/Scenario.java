@@ -16,15 +16,15 @@ enum Scenario {
 
     private final String label;
     private final int members;
-    private final int leastMembers;
-    private final int mostMembers;
+    private final int minMembers;
+    private final int maxMembers;
     private final int rounds;
 
-    Scenario(String label, int members, int leastMembers, int mostMembers, int rounds) {
+    Scenario(String label, int members, int minMembers, int maxMembers, int rounds) {
         this.label = label;
         this.members = members;
-        this.leastMembers = leastMembers;
-        this.mostMembers = mostMembers;
+        this.minMembers = minMembers;
+        this.maxMembers = maxMembers;
         this.rounds = rounds;
     }
 
@@ -40,12 +40,12 @@ enum Scenario {
 
     /** Whether the scenario supports this value of {@code --members}. */
     boolean canHave(int count) {
-        return count >= leastMembers && count <= mostMembers;
+        return count >= minMembers && count <= maxMembers;
     }
 
     /** The supported values of {@code --members}, for error messages. */
     String memberRange() {
-        return leastMembers == mostMembers ? String.valueOf(mostMembers) : leastMembers + " to " + mostMembers;
+        return minMembers == maxMembers ? String.valueOf(maxMembers) : minMembers + " to " + maxMembers;
     }
 
     /** The default for {@code --rounds}. */

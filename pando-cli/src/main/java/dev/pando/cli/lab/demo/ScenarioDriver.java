@@ -22,8 +22,8 @@ final class ScenarioDriver {
     private final Cluster cluster;
     private final Senders senders;
     private final PandoFacade library;
-    private final ScenarioStats tally;
-    private final ProgressLog narrator;
+    private final ScenarioStats stats;
+    private final ProgressLog progressLog;
     private final Duration limit;
     private long killedNs;
 
@@ -32,14 +32,14 @@ final class ScenarioDriver {
             Cluster cluster,
             Senders senders,
             PandoFacade library,
-            ScenarioStats tally,
-            ProgressLog narrator,
+            ScenarioStats stats,
+            ProgressLog progressLog,
             Duration limit) {
         this.cluster = cluster;
         this.senders = senders;
         this.library = library;
-        this.tally = tally;
-        this.narrator = narrator;
+        this.stats = stats;
+        this.progressLog = progressLog;
         this.limit = limit;
     }
 
@@ -51,35 +51,35 @@ final class ScenarioDriver {
         return limit;
     }
 
-    ScenarioStats tally() {
-        return tally;
+    ScenarioStats stats() {
+        return stats;
     }
 
-    ProgressLog narrator() {
-        return narrator;
+    ProgressLog progressLog() {
+        return progressLog;
     }
 
     /** Adds {@code count} members concurrently. */
     void join(int count) throws IOException, InterruptedException {
         List<MemberProcess> joined = cluster.join(count);
-        joined.forEach(member -> tally.joined(member.startTook()));
-        Times times = new Times(joined.stream().map(MemberProcess::startTook).toList());
-        narrator.say("%,d joined; the slowest took %s, including process startup", count, Report.ms(times.longest()));
+        joined.forEach(member -> stats.joined(member.startupTime()));
+        Times times = new Times(joined.stream().map(MemberProcess::startupTime).toList());
+        progressLog.print("%,d joined; the slowest took %s, including process startup", count, Report.ms(times.longest()));
     }
 
     /** Makes the member leave, waits for it to exit and deletes its data, which is no longer usable. */
     void leave(MemberProcess member) throws IOException, InterruptedException {
         Duration took = cluster.leave(member);
-        tally.left(took);
+        stats.left(took);
         member.deleteData();
-        narrator.say("%s left in %,d ms", member, took.toMillis());
+        progressLog.print("%s left in %,d ms", member, took.toMillis());
     }
 
     /** Kills the member with SIGKILL unless it has just exited. {@link #awaitService} waits for a later append. */
     void kill(MemberProcess member) throws InterruptedException {
         killedNs = System.nanoTime();
         if (member.isRunning()) {
-            tally.killed();
+            stats.killed();
         }
         member.kill();
         senders.acknowledgements().mark(System.nanoTime());
@@ -89,8 +89,8 @@ final class ScenarioDriver {
     void awaitService() throws InterruptedException {
         long answeredNs = senders.acknowledgements().awaitFirstSinceMark(limit);
         Duration took = Duration.ofNanos(answeredNs - killedNs);
-        tally.failedOver(took);
-        narrator.say("appends resumed %,d ms after the kill", took.toMillis());
+        stats.failedOver(took);
+        progressLog.print("appends resumed %,d ms after the kill", took.toMillis());
     }
 
     /** Shuts a member down gracefully and waits for its process to exit. */
@@ -100,7 +100,7 @@ final class ScenarioDriver {
         if (exitCode != 0) {
             throw member.failure(exitCode < 0 ? "did not shut down within " + limit.toSeconds() + " s" : "failed during shutdown");
         }
-        tally.closed();
+        stats.closed();
     }
 
     void resume(MemberProcess member) throws IOException, InterruptedException {
@@ -110,7 +110,7 @@ final class ScenarioDriver {
     /** Replaces a killed member with a new one. */
     MemberProcess replace(MemberProcess lost, boolean sameAddress) throws IOException, InterruptedException {
         MemberProcess member = cluster.replace(lost, sameAddress);
-        tally.joined(member.startTook());
+        stats.joined(member.startupTime());
         return member;
     }
 
@@ -139,7 +139,7 @@ final class ScenarioDriver {
 
     /** Waits until each sender is being served by the current members. */
     void awaitSenders() throws InterruptedException {
-        senders.awaitEachAnswered(limit);
+        senders.awaitEachAcknowledged(limit);
     }
 
     static boolean isVoter(MemberStatus member) {

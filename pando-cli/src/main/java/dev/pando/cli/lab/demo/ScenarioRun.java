@@ -27,8 +27,8 @@ final class ScenarioRun {
     private final Settings settings;
     private final Cluster cluster;
     private final CliContext environment;
-    private final ProgressLog narrator;
-    private final ScenarioStats tally = new ScenarioStats();
+    private final ProgressLog progressLog;
+    private final ScenarioStats stats = new ScenarioStats();
     /** The current stage, for error messages. */
     private String stage = "before its first round";
 
@@ -49,13 +49,13 @@ final class ScenarioRun {
         this.settings = settings;
         this.cluster = cluster;
         this.environment = environment;
-        this.narrator = new ProgressLog(environment);
+        this.progressLog = new ProgressLog(environment);
     }
 
     /** @throws CommandException if any step fails; every failure counts as a failed run, whatever its cause */
     Report run() throws IOException, InterruptedException {
         try {
-            return runToItsEnd();
+            return runScenario();
         } catch (RuntimeException e) {
             String where = "%s with seed %d, %s: ".formatted(settings.scenario().label(), settings.seed(), stage);
             throw new CommandException(
@@ -63,22 +63,22 @@ final class ScenarioRun {
         }
     }
 
-    private Report runToItsEnd() throws IOException, InterruptedException {
-        narrator.say(
+    private Report runScenario() throws IOException, InterruptedException {
+        progressLog.print(
                 "%s, %,d rounds, seed %d; one process per member",
                 settings.scenario().label(), settings.rounds(), settings.seed());
         cluster.grow(membersAtFirst());
-        narrator.say("appending %,d lines per second through %d concurrent clients", LINES_PER_SECOND, SENDERS);
-        RateLimiter pace = new RateLimiter(LINES_PER_SECOND, System::nanoTime);
-        try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(), pace, count -> {})) {
+        progressLog.print("appending %,d lines per second through %d concurrent clients", LINES_PER_SECOND, SENDERS);
+        RateLimiter rateLimiter = new RateLimiter(LINES_PER_SECOND, System::nanoTime);
+        try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(), rateLimiter, count -> {})) {
             senders.start();
             long sendingNs = System.nanoTime();
             runRounds(rounds(
-                    new ScenarioDriver(cluster, senders, environment.library(), tally, narrator, settings.limit())));
-            Input sent = input.repeated(pace.end());
+                    new ScenarioDriver(cluster, senders, environment.library(), stats, progressLog, settings.limit())));
+            Input sent = input.repeated(rateLimiter.end());
             senders.acknowledgements().awaitCount(sent.lines(), settings.limit());
             double seconds = (System.nanoTime() - sendingNs) / 1e9;
-            narrator.say(
+            progressLog.print(
                     "all %,d lines acknowledged; reading back %,d logs to verify them",
                     sent.lines(), cluster.members().size());
             Verification.Findings findings = new ReadBack(cluster, environment, settings.limit()).verify(sent, senders);
@@ -93,14 +93,14 @@ final class ScenarioRun {
         };
     }
 
-    private Rounds rounds(ScenarioDriver operator) {
+    private Rounds rounds(ScenarioDriver driver) {
         return switch (settings.scenario()) {
-            case GROW_SHRINK -> new GrowShrink(operator, settings.members());
-            case ROLLING_RESTART -> new RollingRestart(operator);
-            case REPLACE -> new Replacements(operator);
+            case GROW_SHRINK -> new GrowShrink(driver, settings.members());
+            case ROLLING_RESTART -> new RollingRestart(driver);
+            case REPLACE -> new Replacements(driver);
             case ONE_TWO_ONE -> {
                 Random random = new Random(settings.seed());
-                yield new OneTwoOne(operator, () -> PlannedKill.draw(random));
+                yield new OneTwoOne(driver, () -> PlannedKill.random(random));
             }
             case DEFAULT -> throw new IllegalArgumentException("The default scenario has no rounds.");
         };
@@ -120,7 +120,7 @@ final class ScenarioRun {
             for (int number = 1; number <= settings.rounds(); number++) {
                 stage = "round " + number;
                 rounds.run(number);
-                narrator.say("round %,d of %,d finished", number, settings.rounds());
+                progressLog.print("round %,d of %,d finished", number, settings.rounds());
                 progress.step();
             }
         }
@@ -128,7 +128,7 @@ final class ScenarioRun {
     }
 
     private Report report(Input sent, Verification.Findings findings, long appendsPerSecond, Senders senders) {
-        ScenarioFigures figures = tally.figures(
+        ScenarioMetrics metrics = stats.metrics(
                 settings.scenario().label(),
                 settings.rounds(),
                 settings.seed(),
@@ -137,11 +137,11 @@ final class ScenarioRun {
                 sent.lines(),
                 findings.difference(),
                 findings.identical(),
-                figures.failovers().median(),
-                figures.joins().median(),
-                figures.leaves().median(),
+                metrics.failovers().median(),
+                metrics.joins().median(),
+                metrics.leaves().median(),
                 appendsPerSecond,
-                narrator.sinceStart(),
-                figures);
+                progressLog.sinceStart(),
+                metrics);
     }
 }

@@ -41,8 +41,8 @@ final class ScenarioStats {
     }
 
     /** Combines the recorded events with the given values. */
-    ScenarioFigures figures(String scenario, int rounds, long seed, Duration longestGap) {
-        return new ScenarioFigures(
+    ScenarioMetrics metrics(String scenario, int rounds, long seed, Duration longestGap) {
+        return new ScenarioMetrics(
                 scenario,
                 rounds,
                 seed,

@@ -40,7 +40,7 @@ final class Sender implements Runnable {
     }
 
     /** Whether a line submitted at or after this time has been acknowledged. */
-    boolean wasAnsweredSince(long timeNs) {
+    boolean wasAcknowledgedSince(long timeNs) {
         return firstIndex != 0 && answeredNs - timeNs >= 0;
     }
 

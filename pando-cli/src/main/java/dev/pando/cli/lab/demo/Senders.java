@@ -48,11 +48,11 @@ final class Senders implements AutoCloseable {
      * Waits until every sender has an acknowledgement for a line submitted after this call, which shows that it has
      * reached the current members.
      */
-    void awaitEachAnswered(Duration limit) throws InterruptedException {
+    void awaitEachAcknowledged(Duration limit) throws InterruptedException {
         long nowNs = System.nanoTime();
         acknowledgements.awaitUntil(
                 "every sender has received an acknowledgement",
-                () -> senders.stream().allMatch(sender -> sender.wasAnsweredSince(nowNs)),
+                () -> senders.stream().allMatch(sender -> sender.wasAcknowledgedSince(nowNs)),
                 limit);
     }
 

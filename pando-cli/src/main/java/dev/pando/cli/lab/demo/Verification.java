@@ -48,7 +48,7 @@ final class Verification {
 
     private Findings verify(EntrySource log) {
         LogCheck.Result result = check(log);
-        Difference difference = new Difference(0, result.strangers(), 0, 0);
+        Difference difference = new Difference(0, result.unknownSessionEntries(), 0, 0);
         for (int sender : result.differing()) {
             difference = difference.plus(differenceOf(log, sender));
         }

@@ -12,8 +12,8 @@ public final class Await {
     private Await() {}
 
     /** One poll for a value; returns empty while the value is unavailable. */
-    public interface Look<T> {
-        Optional<T> look() throws InterruptedException;
+    public interface Probe<T> {
+        Optional<T> poll() throws InterruptedException;
     }
 
     /** One poll of a condition. */
@@ -27,15 +27,15 @@ public final class Await {
      * @param what completes "waiting until ..." in the error message; evaluated only on timeout
      * @throws CommandException on timeout
      */
-    public static <T> T value(Supplier<String> what, Duration limit, Look<T> look) throws InterruptedException {
+    public static <T> T value(Supplier<String> what, Duration limit, Probe<T> poll) throws InterruptedException {
         long startNs = System.nanoTime();
-        Optional<T> found = look.look();
+        Optional<T> found = poll.poll();
         while (found.isEmpty()) {
             if (System.nanoTime() - startNs > limit.toNanos()) {
                 throw new CommandException("timed out after %d s waiting until %s".formatted(limit.toSeconds(), what.get()));
             }
             Thread.sleep(POLL_MS);
-            found = look.look();
+            found = poll.poll();
         }
         return found.get();
     }

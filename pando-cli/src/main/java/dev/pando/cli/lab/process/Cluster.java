@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cluster implements AutoCloseable {
     /** How long a member may take to start, to exit or to become a voter. */
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
-    private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final Path folder;
-    private final PlacementStrategy sites;
+    private final PlacementStrategy placements;
     private final List<String> tuning;
     private final PandoFacade library;
     private final @Nullable TlsOptions tls;
@@ -42,18 +42,18 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * @param folder the parent of the members' directories
-     * @param sites decides where each member runs
+     * @param placements decides where each member runs
      * @param tuning command-line options for all members
      */
-    public Cluster(Path folder, PlacementStrategy sites, List<String> tuning, PandoFacade library) {
-        this(folder, sites, tuning, library, null);
+    public Cluster(Path folder, PlacementStrategy placements, List<String> tuning, PandoFacade library) {
+        this(folder, placements, tuning, library, null);
     }
 
     /** @param tls the clients' TLS options, or null for plaintext; members get theirs on the command line */
     public Cluster(
-            Path folder, PlacementStrategy sites, List<String> tuning, PandoFacade library, @Nullable TlsOptions tls) {
+            Path folder, PlacementStrategy placements, List<String> tuning, PandoFacade library, @Nullable TlsOptions tls) {
         this.folder = folder;
-        this.sites = sites;
+        this.placements = placements;
         this.tuning = List.copyOf(tuning);
         this.library = library;
         this.tls = tls;
@@ -65,7 +65,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts the first member, then joins the others concurrently. */
     public void grow(int count) throws IOException, InterruptedException {
-        launch("start", List.of()).awaitUp(PATIENCE);
+        launch("start", List.of()).awaitUp(TIMEOUT);
         join(count - 1);
     }
 
@@ -82,13 +82,13 @@ public final class Cluster implements AutoCloseable {
             joining.add(launch("join", via));
         }
         for (MemberProcess member : joining) {
-            member.awaitUp(PATIENCE);
+            member.awaitUp(TIMEOUT);
         }
         return joining;
     }
 
     /** Starts a join without waiting. The address is fixed in advance, so the member can be killed and restarted. */
-    public MemberProcess beginToJoin() throws IOException, InterruptedException {
+    public MemberProcess startJoin() throws IOException, InterruptedException {
         List<String> via = via();
         MemberProcess member = newMemberAt(MemberProcess.freeAddress());
         launch(member, "join", via);
@@ -96,7 +96,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Restarts a member that was killed while joining, so that it continues the join. */
-    public void goOnJoining(MemberProcess member) throws IOException, InterruptedException {
+    public void continueJoin(MemberProcess member) throws IOException, InterruptedException {
         launch(member, "join", via(member));
     }
 
@@ -119,7 +119,7 @@ public final class Cluster implements AutoCloseable {
         List<String> options = new ArrayList<>(via(member));
         options.add(lost.id());
         launch(member, "replace", options);
-        member.awaitUp(PATIENCE);
+        member.awaitUp(TIMEOUT);
         return member;
     }
 
@@ -131,7 +131,7 @@ public final class Cluster implements AutoCloseable {
     /** Restarts a stopped member at its previous address and waits until it is up. */
     public void resume(MemberProcess member) throws IOException, InterruptedException {
         relaunch(member);
-        member.awaitUp(PATIENCE);
+        member.awaitUp(TIMEOUT);
     }
 
     /** Like {@link #resume}, but does not wait until the member is up. */
@@ -147,20 +147,20 @@ public final class Cluster implements AutoCloseable {
         }
         Duration took = Duration.ofNanos(System.nanoTime() - startNs);
         members.remove(member);
-        int exitCode = member.awaitExit(PATIENCE);
+        int exitCode = member.awaitExit(TIMEOUT);
         if (exitCode != 0) {
             throw new CommandException("%s left, but its process %s: %s"
                     .formatted(
                             member,
                             exitCode < 0 ? "did not exit" : "exited with code " + exitCode,
-                            member.lastWords()));
+                            member.lastErrorLine()));
         }
         return took;
     }
 
     /** Returns the leader according to a running member, waiting while there is none. */
     public Leader leader() throws InterruptedException {
-        return Await.value(() -> "a leader is elected", PATIENCE, this::leaderNow);
+        return Await.value(() -> "a leader is elected", TIMEOUT, this::leaderNow);
     }
 
     /** The leader according to a running member; empty if it knows none or no member responds within a few seconds. */
@@ -202,12 +202,12 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns a client connected to one running member. */
     public PandoClient connectTo(MemberProcess member) {
-        return library.connect(List.of(member.address()), PATIENCE, tls);
+        return library.connect(List.of(member.address()), TIMEOUT, tls);
     }
 
     /** Returns a client that bootstraps from the given addresses only. */
     public PandoClient connect(List<String> via) {
-        return library.connect(via, CONNECT_PATIENCE, tls);
+        return library.connect(via, CONNECT_TIMEOUT, tls);
     }
 
     /** Shuts all members down gracefully, and kills those that do not exit in time. */
@@ -217,7 +217,7 @@ public final class Cluster implements AutoCloseable {
         members.forEach(MemberProcess::close);
         try {
             for (MemberProcess member : members) {
-                member.awaitExit(CLOSE_PATIENCE);
+                member.awaitExit(CLOSE_TIMEOUT);
             }
         } catch (InterruptedException e) {
             killNow();
@@ -247,18 +247,18 @@ public final class Cluster implements AutoCloseable {
 
     private MemberProcess newMember() throws IOException {
         launched++;
-        return newMember(sites.site(launched));
+        return newMember(placements.placement(launched));
     }
 
     private MemberProcess newMemberAt(String address) throws IOException {
         launched++;
-        return newMember(sites.site(launched).at(address));
+        return newMember(placements.placement(launched).at(address));
     }
 
-    private MemberProcess newMember(MemberPlacement site) throws IOException {
+    private MemberProcess newMember(MemberPlacement placement) throws IOException {
         checkNotEnding();
         Path home = folder.resolve("member-" + launched);
-        MemberProcess member = new MemberProcess(launched, home, sites.data(launched, home), site);
+        MemberProcess member = new MemberProcess(launched, home, placements.data(launched, home), placement);
         members.add(member);
         return member;
     }

@@ -106,9 +106,9 @@ public final class KeytoolAuthority {
                 PASSWORD));
         command.addAll(more);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new CommandException("keytool failed to generate a certificate for --tls: " + said.strip());
+            throw new CommandException("keytool failed to generate a certificate for --tls: " + output.strip());
         }
     }
 }

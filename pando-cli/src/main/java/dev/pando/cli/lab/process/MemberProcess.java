@@ -30,22 +30,22 @@ import org.jspecify.annotations.Nullable;
  * outlives this process. Not thread-safe.
  */
 public final class MemberProcess {
-    private static final Duration PORT_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PORT_TIMEOUT = Duration.ofSeconds(10);
     private static final int PORT_POLL_MS = 50;
-    private static final int GONE_PATIENCE_S = 5;
-    private static final int USAGE_PATIENCE_S = 30;
+    private static final int KILL_TIMEOUT_S = 5;
+    private static final int USAGE_TIMEOUT_S = 30;
 
     private final int number;
     private final Path home;
     private final Path data;
-    private MemberPlacement site;
+    private MemberPlacement placement;
     private @Nullable Process process;
     private CompletableFuture<Announcement> announced = new CompletableFuture<>();
     /** The response to the most recent usage request. */
     private volatile CompletableFuture<Usage> usage = new CompletableFuture<>();
 
     private long launchedNs;
-    private Duration startTook = Duration.ZERO;
+    private Duration startupTime = Duration.ZERO;
     private String id = "";
     private String address;
 
@@ -58,17 +58,17 @@ public final class MemberProcess {
     private record Announcement(JsonNode line, long atNs) {}
 
     /** @param number the member's display number, from 1 */
-    public MemberProcess(int number, Path home, MemberPlacement site) {
-        this(number, home, home.resolve("data"), site);
+    public MemberProcess(int number, Path home, MemberPlacement placement) {
+        this(number, home, home.resolve("data"), placement);
     }
 
     /** @param data the data directory, which need not exist yet */
-    public MemberProcess(int number, Path home, Path data, MemberPlacement site) {
+    public MemberProcess(int number, Path home, Path data, MemberPlacement placement) {
         this.number = number;
         this.home = home;
         this.data = data;
-        this.site = site;
-        this.address = site.listen();
+        this.placement = placement;
+        this.address = placement.listen();
     }
 
     /** Returns a currently free address, for a member that may be restarted before it has reported its address. */
@@ -88,12 +88,12 @@ public final class MemberProcess {
         awaitFreePort();
         Files.createDirectories(home);
         List<String> arguments =
-                new ArrayList<>(List.of(command, "--listen", site.listen(), "--data", data().toString()));
+                new ArrayList<>(List.of(command, "--listen", placement.listen(), "--data", data().toString()));
         arguments.addAll(List.of("--json", "--exit-with-stdin"));
-        arguments.addAll(site.options());
+        arguments.addAll(placement.options());
         arguments.addAll(options);
         launchedNs = System.nanoTime();
-        Process launched = new ProcessBuilder(site.program().with(arguments))
+        Process launched = new ProcessBuilder(placement.program().with(arguments))
                 .redirectError(ProcessBuilder.Redirect.appendTo(stderr().toFile()))
                 .start();
         process = launched;
@@ -111,17 +111,17 @@ public final class MemberProcess {
      */
     public void awaitUp(Duration limit) throws InterruptedException {
         try {
-            Announcement said = announced.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-            id = said.line().path("member").asText();
-            address = said.line().path("address").asText();
-            if (site.takesAnyPort()) {
-                site = site.at(address);
+            Announcement reported = announced.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            id = reported.line().path("member").asText();
+            address = reported.line().path("address").asText();
+            if (placement.takesAnyPort()) {
+                placement = placement.at(address);
             }
-            startTook = Duration.ofNanos(said.atNs() - launchedNs);
+            startupTime = Duration.ofNanos(reported.atNs() - launchedNs);
         } catch (TimeoutException e) {
             throw new CommandException(this + " did not start within " + limit.toSeconds() + " s");
         } catch (ExecutionException e) {
-            throw new CommandException(this + " failed to start: " + lastWords());
+            throw new CommandException(this + " failed to start: " + lastErrorLine());
         }
     }
 
@@ -134,14 +134,14 @@ public final class MemberProcess {
         if (process == null) {
             throw failure("was not launched");
         }
-        CompletableFuture<Usage> answer = new CompletableFuture<>();
-        usage = answer;
-        process.onExit().thenRun(() -> answer.completeExceptionally(new IOException("the process exited")));
+        CompletableFuture<Usage> response = new CompletableFuture<>();
+        usage = response;
+        process.onExit().thenRun(() -> response.completeExceptionally(new IOException("the process exited")));
         try {
-            OutputStream question = process.getOutputStream();
-            question.write('\n');
-            question.flush();
-            return answer.get(USAGE_PATIENCE_S, TimeUnit.SECONDS);
+            OutputStream stdin = process.getOutputStream();
+            stdin.write('\n');
+            stdin.flush();
+            return response.get(USAGE_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (IOException | ExecutionException | TimeoutException e) {
             throw failure("did not report its resource usage");
         }
@@ -153,8 +153,8 @@ public final class MemberProcess {
     }
 
     /** Time from the last launch until the member reported that it was up. */
-    public Duration startTook() {
-        return startTook;
+    public Duration startupTime() {
+        return startupTime;
     }
 
     /** The full member id; empty until the member has been up. */
@@ -211,7 +211,7 @@ public final class MemberProcess {
     void awaitGone() {
         try {
             if (process != null) {
-                process.waitFor(GONE_PATIENCE_S, TimeUnit.SECONDS);
+                process.waitFor(KILL_TIMEOUT_S, TimeUnit.SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -253,11 +253,11 @@ public final class MemberProcess {
 
     /** Returns an exception that names this member, the problem and its last line of error output. */
     public CommandException failure(String what) {
-        return new CommandException("%s %s: %s".formatted(this, what, lastWords()));
+        return new CommandException("%s %s: %s".formatted(this, what, lastErrorLine()));
     }
 
     /** Counts the lines of standard error that contain this text, across all launches. */
-    public long countSaid(String text) throws IOException {
+    public long countErrorLines(String text) throws IOException {
         if (!Files.exists(stderr())) {
             return 0;
         }
@@ -267,11 +267,11 @@ public final class MemberProcess {
     }
 
     /** The last line of standard error or, if there is none, a description of the process state. */
-    public String lastWords() {
+    public String lastErrorLine() {
         try {
-            List<String> said = Files.exists(stderr()) ? Files.readAllLines(stderr()) : List.of();
-            if (!said.isEmpty()) {
-                return said.get(said.size() - 1);
+            List<String> reported = Files.exists(stderr()) ? Files.readAllLines(stderr()) : List.of();
+            if (!reported.isEmpty()) {
+                return reported.get(reported.size() - 1);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -286,11 +286,11 @@ public final class MemberProcess {
      * that same port as its ephemeral port. Only loopback addresses can be checked.
      */
     private void awaitFreePort() throws IOException, InterruptedException {
-        if (!site.isOnLoopback()) {
+        if (!placement.isOnLoopback()) {
             return;
         }
         long startNs = System.nanoTime();
-        while (!isFree(site.port()) && System.nanoTime() - startNs < PORT_PATIENCE.toNanos()) {
+        while (!isFree(placement.port()) && System.nanoTime() - startNs < PORT_TIMEOUT.toNanos()) {
             Thread.sleep(PORT_POLL_MS);
         }
     }
@@ -312,10 +312,10 @@ public final class MemberProcess {
                 if (!line.startsWith("{")) {
                     continue; // JVM warnings also go to standard output
                 }
-                JsonNode said = Json.parse(line);
-                switch (said.path("event").asText()) {
-                    case "up" -> announcement.complete(new Announcement(said, System.nanoTime()));
-                    case "usage" -> usage.complete(Usage.said(said));
+                JsonNode reported = Json.parse(line);
+                switch (reported.path("event").asText()) {
+                    case "up" -> announcement.complete(new Announcement(reported, System.nanoTime()));
+                    case "usage" -> usage.complete(Usage.fromJson(reported));
                     default -> {}
                 }
             }

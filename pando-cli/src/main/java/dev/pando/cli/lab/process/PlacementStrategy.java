@@ -7,7 +7,7 @@ import java.nio.file.Path;
 public interface PlacementStrategy {
 
     /** @param number the member's number, from 1; called once per member */
-    MemberPlacement site(int number) throws IOException;
+    MemberPlacement placement(int number) throws IOException;
 
     /**
      * Returns the member's data directory.

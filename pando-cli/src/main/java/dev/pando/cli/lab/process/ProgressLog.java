@@ -18,7 +18,7 @@ public final class ProgressLog {
         return Duration.ofNanos(System.nanoTime() - startNs);
     }
 
-    public void say(String format, Object... values) {
+    public void print(String format, Object... values) {
         String text = String.format(Locale.ROOT, format, values);
         String line = String.format(Locale.ROOT, "%6.1f s  %s", sinceStart().toMillis() / 1000.0, text);
         Progress.println(environment, line);

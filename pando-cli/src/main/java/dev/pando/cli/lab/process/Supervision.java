@@ -13,8 +13,8 @@ public final class Supervision {
     private Supervision() {}
 
     /** The task to run. */
-    public interface Story<R> {
-        R tell() throws IOException, InterruptedException;
+    public interface Task<R> {
+        R run() throws IOException, InterruptedException;
     }
 
     /**
@@ -23,10 +23,10 @@ public final class Supervision {
      * @param workspace holds the members' directories; stays open
      * @throws CommandException if the task fails
      */
-    public static <R> R of(Cluster cluster, Workspace workspace, Story<R> story) throws InterruptedException {
+    public static <R> R of(Cluster cluster, Workspace workspace, Task<R> task) throws InterruptedException {
         ShutdownHook hook = endWithProcess(cluster::killNow, workspace);
         try (cluster) {
-            return story.tell();
+            return task.run();
         } catch (RuntimeException | IOException e) {
             if (hook.isRunning()) {
                 throw new CommandException("interrupted: the members were stopped");

@@ -22,14 +22,14 @@ public record Usage(double cpuNs, double allocatedBytes, double syncs) {
         return new Usage(cpuNs - earlier.cpuNs, allocatedBytes - earlier.allocatedBytes, syncs - earlier.syncs);
     }
 
-    /** Writes the JSON fields that {@link #said} parses. */
+    /** Writes the JSON fields that {@link #fromJson} parses. */
     public void describe(ObjectNode node) {
         node.put("cpuNs", cpuNs);
         node.put("allocatedBytes", allocatedBytes);
         node.put("syncs", syncs);
     }
 
-    static Usage said(JsonNode node) {
+    static Usage fromJson(JsonNode node) {
         return new Usage(
                 node.path("cpuNs").asDouble(),
                 node.path("allocatedBytes").asDouble(),

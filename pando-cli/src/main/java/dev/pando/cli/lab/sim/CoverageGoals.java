@@ -31,7 +31,7 @@ final class CoverageGoals {
     }
 
     /** An error message listing the missed goals; empty if there are none or too few seeds ran. */
-    Optional<String> complaint(Totals totals) {
+    Optional<String> failureMessage(Totals totals) {
         List<String> never = neverReached(totals.reached());
         if (totals.seeds() < MANY_SEEDS || never.isEmpty()) {
             return Optional.empty();

@@ -167,7 +167,7 @@ final class RunOptions {
 
     private CommandLine.ParameterException unknown(String option, String name) {
         String known = Arrays.stream(FaultKind.values()).map(FaultNames::of).collect(Collectors.joining(", "));
-        return misused(option + ": unknown fault '" + name + "'; expected one of: " + known + ", or " + MEMBERSHIP
+        return usageError(option + ": unknown fault '" + name + "'; expected one of: " + known + ", or " + MEMBERSHIP
                 + " for all membership faults (all and none cannot be combined with other names)");
     }
 
@@ -189,11 +189,11 @@ final class RunOptions {
 
     private void check(boolean right, String otherwise) {
         if (!right) {
-            throw misused(otherwise);
+            throw usageError(otherwise);
         }
     }
 
-    private CommandLine.ParameterException misused(String message) {
+    private CommandLine.ParameterException usageError(String message) {
         return new CommandLine.ParameterException(command.commandLine(), message);
     }
 }

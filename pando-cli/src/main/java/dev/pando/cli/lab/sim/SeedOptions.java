@@ -38,10 +38,10 @@ final class SeedOptions {
     /** Returns the selected seeds. An invalid value is a usage error. */
     SeedRange range() {
         if (seeds != null && seeds < 1) {
-            throw misused("--seeds must be 1 or more, not " + seeds);
+            throw usageError("--seeds must be 1 or more, not " + seeds);
         }
         if (minutes != null && (minutes.signum() == 0 || minutes.compareTo(MAX_MINUTES) > 0)) {
-            throw misused("--minutes must be more than 0 and at most one year, not " + minutes);
+            throw usageError("--minutes must be more than 0 and at most one year, not " + minutes);
         }
         long first = seed == null ? 1 : seed;
         if (minutes != null) {
@@ -55,7 +55,7 @@ final class SeedOptions {
         return new SeedRange(first, seed == null ? DEFAULT_SEEDS : 1, null);
     }
 
-    private CommandLine.ParameterException misused(String message) {
+    private CommandLine.ParameterException usageError(String message) {
         return new CommandLine.ParameterException(command.commandLine(), message);
     }
 }

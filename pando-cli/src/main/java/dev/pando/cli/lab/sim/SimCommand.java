@@ -92,37 +92,37 @@ public final class SimCommand implements Callable<Integer> {
         SimulationOptions options = run.options();
         check(threads >= 1 && threads <= MAX_THREADS, "--threads must be 1 to " + MAX_THREADS + ", not " + threads);
         check(range.isOne() || !run.isOfOneSeed(), "--only-faults requires a single seed: use --seed without --seeds or --minutes");
-        Optional<TraceFile> picture = picture(range);
+        Optional<TraceFile> traceFile = traceFile(range);
         quietMembers();
         Campaign campaign = new Campaign(
                 environment, options, new Campaign.Settings(range, threads, keepGoing, !noShrink, !json), this::show);
         Totals totals = campaign.run();
-        if (picture.isPresent()) {
-            draw(picture.get(), options, range.first());
+        if (traceFile.isPresent()) {
+            write(traceFile.get(), options, range.first());
         }
-        CoverageGoals situations = new CoverageGoals(environment.library().situations(options.logUse()));
-        Optional<String> complaint = complaint(totals, situations);
+        CoverageGoals goals = new CoverageGoals(environment.library().situations(options.logUse()));
+        Optional<String> failureMessage = failureMessage(totals, goals);
         Report report = new Report(
                 BuildInfo.ofThisProgram(),
                 totals,
-                situations.neverReached(totals.reached()),
+                goals.neverReached(totals.reached()),
                 campaign.took(),
-                complaint.isEmpty());
+                failureMessage.isEmpty());
         print(json ? Json.line(report.json()) + System.lineSeparator() : report.text());
-        if (complaint.isPresent()) {
-            throw new CommandException(complaint.get());
+        if (failureMessage.isPresent()) {
+            throw new CommandException(failureMessage.get());
         }
         return ExitCode.OK.code();
     }
 
-    private Optional<TraceFile> picture(SeedRange range) {
+    private Optional<TraceFile> traceFile(SeedRange range) {
         if (trace == null) {
             return Optional.empty();
         }
         check(range.isOne(), "--trace requires a single seed: use --seed without --seeds or --minutes");
-        TraceFile picture = new TraceFile(trace);
-        picture.obstacle().ifPresent(obstacle -> check(false, "--trace: " + obstacle));
-        return Optional.of(picture);
+        TraceFile traceFile = new TraceFile(trace);
+        traceFile.writeProblem().ifPresent(writeProblem -> check(false, "--trace: " + writeProblem));
+        return Optional.of(traceFile);
     }
 
     /**
@@ -150,29 +150,29 @@ public final class SimCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private void draw(TraceFile picture, SimulationOptions options, long seed) throws IOException {
+    private void write(TraceFile traceFile, SimulationOptions options, long seed) throws IOException {
         Simulator simulator = new Simulator(environment.library());
         if (findings.isEmpty()) {
-            picture.draw(simulator, options, seed);
+            traceFile.write(simulator, options, seed);
         } else {
             Shrunk shown = findings.get(0).shown();
-            SimulationResult drawn = picture.draw(simulator, shown.options(), seed);
-            if (drawn.traceHash() != shown.result().traceHash()) {
+            SimulationResult traced = traceFile.write(simulator, shown.options(), seed);
+            if (traced.traceHash() != shown.result().traceHash()) {
                 throw new CommandException("seed " + seed + " behaved differently when rerun to write "
-                        + picture.file() + ": this is a determinism bug in the simulator");
+                        + traceFile.file() + ": this is a determinism bug in the simulator");
             }
         }
-        environment.err().println("wrote the trace to " + picture.file());
+        environment.err().println("wrote the trace to " + traceFile.file());
     }
 
-    private Optional<String> complaint(Totals totals, CoverageGoals situations) {
+    private Optional<String> failureMessage(Totals totals, CoverageGoals goals) {
         if (!findings.isEmpty()) {
             Finding first = findings.get(0);
             String others = findings.size() == 1 ? "" : " (and %,d more)".formatted(findings.size() - 1);
             return Optional.of("seed %d violates %s%s; replay it with %s"
                     .formatted(first.seed(), first.sentence(), others, first.replay()));
         }
-        return situations.complaint(totals);
+        return goals.failureMessage(totals);
     }
 
     private void check(boolean right, String otherwise) {

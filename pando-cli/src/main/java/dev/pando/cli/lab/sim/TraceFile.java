@@ -16,7 +16,7 @@ import java.util.Optional;
 record TraceFile(Path file) {
 
     /** Checks in advance whether the file can be written. Returns the problem, or empty if none is apparent. */
-    Optional<String> obstacle() {
+    Optional<String> writeProblem() {
         Path folder = file.toAbsolutePath().getParent();
         if (Files.isDirectory(file)) {
             return Optional.of(file + " is a directory; specify a file");
@@ -31,7 +31,7 @@ record TraceFile(Path file) {
     }
 
     /** Reruns a seed with tracing, writes the diagram and returns the run's result. */
-    SimulationResult draw(Simulator simulator, SimulationOptions options, long seed) throws IOException {
+    SimulationResult write(Simulator simulator, SimulationOptions options, long seed) throws IOException {
         TraceRecorder recorder = new TraceRecorder();
         SimulationResult result = simulator.run(options, seed, recorder);
         Violation violation = result.violation();

@@ -52,10 +52,10 @@ final class LoadGeneratorTest {
     @Test
     void inAClosedLoopAnotherOneBeginsWhenOneHasEnded() throws Exception {
         BlockingQueue<CompletableFuture<Long>> begun = new LinkedBlockingQueue<>();
-        AtomicLong underWay = new AtomicLong();
+        AtomicLong inFlight = new AtomicLong();
         AtomicLong most = new AtomicLong();
         Operation operation = number -> {
-            most.accumulateAndGet(underWay.incrementAndGet(), Math::max);
+            most.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
             CompletableFuture<Long> future = new CompletableFuture<>();
             begun.add(future);
             return future;
@@ -65,7 +65,7 @@ final class LoadGeneratorTest {
         for (int i = 0; i < 20; i++) {
             open.add(begun.take());
             if (open.size() == 3) {
-                underWay.decrementAndGet();
+                inFlight.decrementAndGet();
                 open.remove(0).complete(0L);
             }
         }

@@ -22,7 +22,7 @@ final class MapCallTest {
         calls.add(new MapCall(1, Kind.PUT, "k1", 7, 0, 101, 5, 9, Outcome.OK));
         calls.add(new MapCall(2, Kind.READ, "k1", 7, 0, 101, 10, 12, Outcome.OK));
         calls.add(new MapCall(2, Kind.READ, "k2", 0, 0, 0, 13, 14, Outcome.OK));
-        calls.add(new MapCall(2, Kind.CAS, "k2", 8, 0, MapCall.UNSAID, 15, 16, Outcome.UNKNOWN));
+        calls.add(new MapCall(2, Kind.CAS, "k2", 8, 0, MapCall.UNKNOWN_VERSION, 15, 16, Outcome.UNKNOWN));
         calls.add(new MapCall(3, Kind.CAS, "k1", 9, 7, 103, 17, 18, Outcome.FAIL));
 
         assertThat(lines.toString()).isEqualTo("""

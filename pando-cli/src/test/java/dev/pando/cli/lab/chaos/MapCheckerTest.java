@@ -73,7 +73,7 @@ final class MapCheckerTest {
 
     @Test
     void aWriteThatWasNotDoneAndIsFoundAllTheSameIsFound() {
-        calls.add(new MapCall(1, Kind.PUT, "k", 1, NOTHING, MapCall.UNSAID, 0, 10, Outcome.FAIL));
+        calls.add(new MapCall(1, Kind.PUT, "k", 1, NOTHING, MapCall.UNKNOWN_VERSION, 0, 10, Outcome.FAIL));
         read(20, 30, 1, 101);
 
         assertViolation("read k (found 1, ");
@@ -155,7 +155,7 @@ final class MapCheckerTest {
     @Test
     void aCompareAndSetThatSaysNothingProvesNothing() {
         put(0, 10, 1, 101);
-        cas(20, 30, 1, 2, MapCall.UNSAID, Outcome.FAIL);
+        cas(20, 30, 1, 2, MapCall.UNKNOWN_VERSION, Outcome.FAIL);
 
         assertSound();
     }
@@ -184,7 +184,7 @@ final class MapCheckerTest {
     }
 
     private void unknown(Kind kind, long start, long end, long expected, long value) {
-        calls.add(new MapCall(4, kind, "k", value, expected, MapCall.UNSAID, start, end, Outcome.UNKNOWN));
+        calls.add(new MapCall(4, kind, "k", value, expected, MapCall.UNKNOWN_VERSION, start, end, Outcome.UNKNOWN));
     }
 
     private void assertSound() {
@@ -194,6 +194,6 @@ final class MapCheckerTest {
     private void assertViolation(String part) {
         assertThat(MapChecker.of(calls).violations())
                 .hasSize(1)
-                .allSatisfy(said -> assertThat(said).contains(part).contains("fits nowhere"));
+                .allSatisfy(output -> assertThat(output).contains(part).contains("fits nowhere"));
     }
 }

@@ -77,9 +77,9 @@ final class NemesisTest {
             }
 
             @Override
-            public Harm inflict() throws InterruptedException {
+            public Injection inject() throws InterruptedException {
                 action.run();
-                return Harm.past("did something");
+                return Injection.past("did something");
             }
         };
         return new Nemesis(

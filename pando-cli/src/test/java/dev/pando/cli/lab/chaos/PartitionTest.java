@@ -69,9 +69,9 @@ final class PartitionTest {
     }
 
     private static List<MemberProcess> members(int count) {
-        MemberPlacement site = MemberPlacement.onLoopback(new ProgramCommand(List.of()));
+        MemberPlacement placement = MemberPlacement.onLoopback(new ProgramCommand(List.of()));
         return IntStream.rangeClosed(1, count)
-                .mapToObj(number -> new MemberProcess(number, Path.of("none"), site))
+                .mapToObj(number -> new MemberProcess(number, Path.of("none"), placement))
                 .toList();
     }
 }

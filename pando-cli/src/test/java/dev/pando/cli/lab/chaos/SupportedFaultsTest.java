@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 final class SupportedFaultsTest {
     private static SupportedFaults ofRelays(boolean hasTls) {
         ProxyNetwork network = new ProxyNetwork(new ProgramCommand(List.of()), new Random(1), hasTls);
-        FaultEnvironment surroundings = new FaultEnvironment(network, null, null, null);
-        Cluster cluster = new Cluster(Path.of("none"), surroundings, List.of(), PandoFacade.PANDO);
+        FaultEnvironment faultEnvironment = new FaultEnvironment(network, null, null, null);
+        Cluster cluster = new Cluster(Path.of("none"), faultEnvironment, List.of(), PandoFacade.PANDO);
         return new SupportedFaults(
-                EnumSet.allOf(FaultKind.class), cluster, surroundings, new Random(1), Duration.ofSeconds(1));
+                EnumSet.allOf(FaultKind.class), cluster, faultEnvironment, new Random(1), Duration.ofSeconds(1));
     }
 
     @Test
     void whatCanNotBeDoneIsLeftOutWithItsReason() {
-        SupportedFaults repertoire = ofRelays(false);
-        assertThat(repertoire.faults())
+        SupportedFaults supported = ofRelays(false);
+        assertThat(supported.faults())
                 .extracting(Fault::kind)
                 .containsExactly(
                         FaultKind.KILL,
@@ -34,7 +34,7 @@ final class SupportedFaultsTest {
                         FaultKind.REPLACE,
                         FaultKind.PARTITION,
                         FaultKind.SLOW);
-        assertThat(repertoire.leftOut())
+        assertThat(supported.skipped())
                 .containsExactly(
                         "full-disk (requires --network namespaces)",
                         "clock-jump (requires a C compiler (cc) and LD_PRELOAD support)",
@@ -43,6 +43,6 @@ final class SupportedFaultsTest {
 
     @Test
     void aRelayCanNotPartWhoSpeaksTls() {
-        assertThat(ofRelays(true).leftOut()).contains("partition (the relay cannot identify callers over TLS)");
+        assertThat(ofRelays(true).skipped()).contains("partition (the relay cannot identify callers over TLS)");
     }
 }

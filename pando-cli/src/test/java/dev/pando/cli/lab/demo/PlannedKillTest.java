@@ -20,7 +20,7 @@ final class PlannedKillTest {
     void everyStepIsDrawnWithEveryVictimAndLeaverGivenUpOrNot() {
         Set<List<Object>> drawn = new HashSet<>();
         for (PlannedKill kill : drawn(1)) {
-            drawn.add(List.of(kill.step(), kill.isOfSeed(), kill.isGivenUp(), kill.seedLeaves()));
+            drawn.add(List.of(kill.step(), kill.isOfSeed(), kill.isAbandoned(), kill.seedLeaves()));
         }
 
         assertThat(drawn).hasSize(Step.values().length * 8);
@@ -28,28 +28,28 @@ final class PlannedKillTest {
 
     @Test
     void onlyAJoinerThatHasNotJoinedIsGivenUp() {
-        assertThat(kill(Step.LAUNCHED, false, false).givesUpJoin()).isTrue();
-        assertThat(kill(Step.LET_IN, false, false).givesUpJoin()).isTrue();
-        assertThat(kill(Step.VOTER, false, true).givesUpJoin()).isTrue();
-        assertThat(kill(Step.JOINED, false, false).givesUpJoin()).isFalse();
-        assertThat(kill(Step.LET_IN, true, false).givesUpJoin()).isFalse();
-        assertThat(kill(Step.ASKED, false, false).givesUpJoin()).isFalse();
-        assertThat(new PlannedKill(Step.LET_IN, 0, false, false, false).givesUpJoin())
+        assertThat(kill(Step.LAUNCHED, false, false).abandonsJoin()).isTrue();
+        assertThat(kill(Step.ADDED, false, false).abandonsJoin()).isTrue();
+        assertThat(kill(Step.VOTER, false, true).abandonsJoin()).isTrue();
+        assertThat(kill(Step.JOINED, false, false).abandonsJoin()).isFalse();
+        assertThat(kill(Step.ADDED, true, false).abandonsJoin()).isFalse();
+        assertThat(kill(Step.ASKED, false, false).abandonsJoin()).isFalse();
+        assertThat(new PlannedKill(Step.ADDED, 0, false, false, false).abandonsJoin())
                 .isFalse();
     }
 
     @Test
     void onlyTheOneThatLeavesIsAskedAgain() {
-        assertThat(kill(Step.ASKED, false, false).givesUpLeave()).isTrue();
-        assertThat(kill(Step.REMOVED, true, true).givesUpLeave()).isTrue();
-        assertThat(kill(Step.ASKED, true, false).givesUpLeave()).isFalse();
-        assertThat(kill(Step.ASKED, false, true).givesUpLeave()).isFalse();
-        assertThat(kill(Step.JOINED, false, false).givesUpLeave()).isFalse();
+        assertThat(kill(Step.ASKED, false, false).abandonsLeave()).isTrue();
+        assertThat(kill(Step.REMOVED, true, true).abandonsLeave()).isTrue();
+        assertThat(kill(Step.ASKED, true, false).abandonsLeave()).isFalse();
+        assertThat(kill(Step.ASKED, false, true).abandonsLeave()).isFalse();
+        assertThat(kill(Step.JOINED, false, false).abandonsLeave()).isFalse();
     }
 
     @Test
     void peopleAreToldWhatIsPlanned() {
-        assertThat(new PlannedKill(Step.LET_IN, 12, false, true, true))
+        assertThat(new PlannedKill(Step.ADDED, 12, false, true, true))
                 .hasToString("the seed leaves; the joiner is killed 12 ms after the joiner was added to the cluster,"
                         + " and its membership change is abandoned");
         assertThat(new PlannedKill(Step.ASKED, 3, true, false, false))
@@ -62,6 +62,6 @@ final class PlannedKillTest {
 
     private static List<PlannedKill> drawn(long seed) {
         Random random = new Random(seed);
-        return Stream.generate(() -> PlannedKill.draw(random)).limit(2000).toList();
+        return Stream.generate(() -> PlannedKill.random(random)).limit(2000).toList();
     }
 }

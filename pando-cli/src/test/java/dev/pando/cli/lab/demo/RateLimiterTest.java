@@ -12,16 +12,16 @@ final class RateLimiterTest {
     private static final long MS = 1_000_000;
 
     private final AtomicLong nowNs = new AtomicLong(5_000 * MS);
-    private final RateLimiter pace = new RateLimiter(100, nowNs::get);
+    private final RateLimiter rateLimiter = new RateLimiter(100, nowNs::get);
 
     @Test
     void aLinePassesWhenItIsDueAndAtOnceWhenItIsLate() throws InterruptedException {
-        assertThat(pace.await(0)).isTrue();
+        assertThat(rateLimiter.await(0)).isTrue();
         nowNs.addAndGet(50 * MS);
-        assertThat(pace.await(1)).isTrue();
-        assertThat(pace.await(5)).isTrue();
+        assertThat(rateLimiter.await(1)).isTrue();
+        assertThat(rateLimiter.await(5)).isTrue();
 
-        assertThat(pace.end()).isEqualTo(6);
+        assertThat(rateLimiter.end()).isEqualTo(6);
     }
 
     @Test
@@ -29,13 +29,13 @@ final class RateLimiterTest {
         CompletableFuture<Boolean> passed = new CompletableFuture<>();
         Thread sender = new Thread(() -> {
             try {
-                passed.complete(pace.await(1_000_000));
+                passed.complete(rateLimiter.await(1_000_000));
             } catch (InterruptedException e) {
                 passed.completeExceptionally(e);
             }
         });
         sender.start();
-        assertThat(pace.end()).isZero();
+        assertThat(rateLimiter.end()).isZero();
 
         assertThat(passed.get()).isFalse();
         sender.join();
@@ -44,11 +44,11 @@ final class RateLimiterTest {
     @Test
     void linesThatOthersHaveOvertakenPassAfterTheEnd() throws InterruptedException {
         nowNs.addAndGet(1_000 * MS);
-        assertThat(pace.await(7)).isTrue();
-        assertThat(pace.end()).isEqualTo(8);
+        assertThat(rateLimiter.await(7)).isTrue();
+        assertThat(rateLimiter.end()).isEqualTo(8);
 
-        assertThat(pace.await(6)).isTrue();
-        assertThat(pace.await(8)).isFalse();
-        assertThat(pace.end()).isEqualTo(8);
+        assertThat(rateLimiter.await(6)).isTrue();
+        assertThat(rateLimiter.await(8)).isFalse();
+        assertThat(rateLimiter.end()).isEqualTo(8);
     }
 }

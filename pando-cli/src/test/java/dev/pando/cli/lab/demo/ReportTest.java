@@ -76,10 +76,10 @@ final class ReportTest {
 
     @Test
     void whatIsWrongIsSaidInASentence() {
-        assertThat(report(new Difference(1, 2, 3, 4000), false).trouble())
+        assertThat(report(new Difference(1, 2, 3, 4000), false).failureSummary())
                 .isEqualTo("1 entries are missing, 4,000 out of order, 3 repeated, 2 were never sent; the members' logs"
                         + " differ from each other");
-        assertThat(report(new Difference(1, 0, 0, 0), true).trouble()).endsWith("; the members' logs are identical");
+        assertThat(report(new Difference(1, 0, 0, 0), true).failureSummary()).endsWith("; the members' logs are identical");
     }
 
     @Test
@@ -108,24 +108,24 @@ final class ReportTest {
     }
 
     private static Report scenarioReport() {
-        ScenarioStats tally = new ScenarioStats();
-        tally.killed();
-        tally.killed();
-        tally.closed();
-        tally.failedOver(Duration.ofMillis(1700));
-        tally.failedOver(Duration.ofMillis(300));
-        tally.joined(Duration.ofMillis(2500));
-        tally.undone();
-        ScenarioFigures figures = tally.figures("one-two-one", 50, 7, Duration.ofMillis(1650));
+        ScenarioStats stats = new ScenarioStats();
+        stats.killed();
+        stats.killed();
+        stats.closed();
+        stats.failedOver(Duration.ofMillis(1700));
+        stats.failedOver(Duration.ofMillis(300));
+        stats.joined(Duration.ofMillis(2500));
+        stats.undone();
+        ScenarioMetrics metrics = stats.metrics("one-two-one", 50, 7, Duration.ofMillis(1650));
         return new Report(
                 1_234,
                 Difference.NONE,
                 true,
-                figures.failovers().median(),
-                figures.joins().median(),
-                figures.leaves().median(),
+                metrics.failovers().median(),
+                metrics.joins().median(),
+                metrics.leaves().median(),
                 500,
                 Duration.ofMillis(8765),
-                figures);
+                metrics);
     }
 }

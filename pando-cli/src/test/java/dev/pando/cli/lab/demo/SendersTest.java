@@ -76,16 +76,16 @@ final class SendersTest {
             senders.start();
             senders.acknowledgements().awaitCount(4, LIMIT);
 
-            assertThatThrownBy(() -> senders.awaitEachAnswered(Duration.ofMillis(5)))
+            assertThatThrownBy(() -> senders.awaitEachAcknowledged(Duration.ofMillis(5)))
                     .isInstanceOf(CommandException.class)
                     .hasMessage("timed out after 0 s waiting until every sender has received an acknowledgement");
         }
-        RateLimiter pace = new RateLimiter(1000, System::nanoTime);
-        try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(2), pace, count -> {})) {
+        RateLimiter rateLimiter = new RateLimiter(1000, System::nanoTime);
+        try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(2), rateLimiter, count -> {})) {
             senders.start();
-            senders.awaitEachAnswered(LIMIT);
+            senders.awaitEachAcknowledged(LIMIT);
 
-            senders.acknowledgements().awaitCount(pace.end(), LIMIT);
+            senders.acknowledgements().awaitCount(rateLimiter.end(), LIMIT);
         }
     }
 

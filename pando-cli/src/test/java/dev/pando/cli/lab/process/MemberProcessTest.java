@@ -84,7 +84,7 @@ final class MemberProcessTest {
         launch("runs");
         member.awaitUp(LIMIT);
 
-        assertThat(member.startTook()).isPositive().isLessThan(LIMIT);
+        assertThat(member.startupTime()).isPositive().isLessThan(LIMIT);
     }
 
     @Test

@@ -282,7 +282,7 @@ final class SimCommandTest {
 
     @Test
     void aPictureThatCannotBeWrittenIsRefusedBeforeAnythingIsRun() {
-        assertRefused("--seed 1 --trace " + folder.resolve("none/run.html"), "there is not a directory");
+        assertRefused("--seed 1 --trace " + folder.resolve("none/run.html"), "does not exist; create it");
         assertRefused("--seed 1 --trace " + folder, "is a directory; specify a file");
         assertRefused("--trace run.html", "--trace requires a single seed");
         assertRefused("--seeds 2 --seed 1 --trace run.html", "--trace requires a single seed");

@@ -8,7 +8,7 @@ import java.util.Set;
 /** The holds and delays that a proxy currently applies. Not thread-safe. */
 final class Faults {
     /** TCP's minimum retransmission timeout. */
-    private static final long SENT_AGAIN_NS = 200_000_000;
+    private static final long RETRANSMIT_NS = 200_000_000;
 
     private final Random random;
     private final Set<Hold> holds = new HashSet<>();
@@ -48,7 +48,7 @@ final class Faults {
 
     /** Picks a random delay for data that arrives now. */
     long nextDelayNs() {
-        long late = random.nextInt(100) < lossPercent ? SENT_AGAIN_NS : 0;
+        long late = random.nextInt(100) < lossPercent ? RETRANSMIT_NS : 0;
         return delayNs + late + (jitterNs == 0 ? 0 : random.nextLong(jitterNs + 1));
     }
 }

@@ -17,7 +17,7 @@ final class Flow {
 
     private final SocketChannel source;
     private final SocketChannel target;
-    private final Deque<Piece> pieces = new ArrayDeque<>();
+    private final Deque<Chunk> chunks = new ArrayDeque<>();
     /** The total size of all chunks, counting partly written chunks in full. */
     private int bytes;
 
@@ -31,11 +31,11 @@ final class Flow {
     /** How the source's stream ended. */
     private enum End {
         NOT_YET,
-        IN_GOOD_ORDER,
+        CLOSED,
         BROKEN
     }
 
-    private record Piece(ByteBuffer bytes, long dueNs) {}
+    private record Chunk(ByteBuffer bytes, long dueNs) {}
 
     Flow(SocketChannel source, SocketChannel target) {
         this.source = source;
@@ -58,7 +58,7 @@ final class Flow {
         scratch.clear().limit(Math.min(scratch.capacity(), MAX_BYTES - bytes));
         try {
             if (source.read(scratch) < 0) {
-                end = End.IN_GOOD_ORDER;
+                end = End.CLOSED;
             }
         } catch (IOException e) {
             end = End.BROKEN;
@@ -66,7 +66,7 @@ final class Flow {
         if (scratch.flip().hasRemaining()) {
             bytes += scratch.remaining();
             ByteBuffer copy = ByteBuffer.allocate(scratch.remaining()).put(scratch);
-            pieces.add(new Piece(copy.flip(), lastDueNs));
+            chunks.add(new Chunk(copy.flip(), lastDueNs));
         }
     }
 
@@ -78,8 +78,8 @@ final class Flow {
     /** Returns all data read so far. Valid only before the first write. */
     byte[] kept() {
         ByteArrayOutputStream all = new ByteArrayOutputStream(bytes);
-        for (Piece piece : pieces) {
-            all.write(piece.bytes().array(), 0, piece.bytes().limit());
+        for (Chunk chunk : chunks) {
+            all.write(chunk.bytes().array(), 0, chunk.bytes().limit());
         }
         return all.toByteArray();
     }
@@ -91,7 +91,7 @@ final class Flow {
 
     /** Time until there is something to write: 0 or less for now, {@link Long#MAX_VALUE} if nothing is pending. */
     long dueInNs(long nowNs) {
-        Piece next = pieces.peek();
+        Chunk next = chunks.peek();
         if (next != null) {
             return next.dueNs() - nowNs;
         }
@@ -110,17 +110,17 @@ final class Flow {
             }
             return true;
         } catch (IOException e) {
-            pieces.clear();
+            chunks.clear();
             isOver = true;
             return false;
         }
     }
 
     private void writeNext() throws IOException {
-        Piece next = pieces.peek();
+        Chunk next = chunks.peek();
         if (next == null) {
             isOver = true;
-            if (end == End.IN_GOOD_ORDER) {
+            if (end == End.CLOSED) {
                 target.shutdownOutput();
             }
             return;
@@ -128,7 +128,7 @@ final class Flow {
         target.write(next.bytes());
         isTargetFull = next.bytes().hasRemaining();
         if (!isTargetFull) {
-            pieces.remove();
+            chunks.remove();
             bytes -= next.bytes().limit();
         }
     }

@@ -97,7 +97,7 @@ final class ProxiedConnection {
     }
 
     private void recognize() {
-        Optional<Caller> recognized = Greeting.caller(toMember.kept());
+        Optional<Caller> recognized = CallerIdentifier.caller(toMember.kept());
         caller = recognized.orElse(Caller.CLIENT);
         isCallerKnown = recognized.isPresent() || toMember.hasEnded();
     }

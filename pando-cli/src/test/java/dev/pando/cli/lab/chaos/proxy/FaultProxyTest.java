@@ -33,23 +33,23 @@ final class FaultProxyTest {
     private static final MemberId BOB = new MemberId(3, 4);
 
     private final List<Socket> sockets = new ArrayList<>();
-    private final FaultProxy relay;
+    private final FaultProxy proxy;
     private final ServerSocket member;
 
     FaultProxyTest() throws IOException {
-        relay = new FaultProxy(new Random(1));
+        proxy = new FaultProxy(new Random(1));
         member = new ServerSocket(0, 50, LOOPBACK);
         member.setSoTimeout(LIMIT_MS);
     }
 
     @BeforeEach
     void memberIsUp() {
-        relay.forwardTo("127.0.0.1:" + member.getLocalPort());
+        proxy.forwardTo("127.0.0.1:" + member.getLocalPort());
     }
 
     @AfterEach
     void closeAll() throws IOException {
-        relay.close();
+        proxy.close();
         member.close();
         for (Socket socket : sockets) {
             socket.close();
@@ -76,7 +76,7 @@ final class FaultProxyTest {
         return new String(socket.getInputStream().readNBytes(length), US_ASCII);
     }
 
-    private static void say(Socket socket, String text) throws IOException {
+    private static void print(Socket socket, String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(US_ASCII));
     }
 
@@ -100,7 +100,7 @@ final class FaultProxyTest {
     }
 
     private Socket dial() throws IOException {
-        return dial(relay);
+        return dial(proxy);
     }
 
     private Socket dial(FaultProxy called) throws IOException {
@@ -136,11 +136,11 @@ final class FaultProxyTest {
     }
 
     private Ends ofAnn() throws IOException {
-        return greeted(GreetingTest.of(ANN));
+        return greeted(CallerIdentifierTest.of(ANN));
     }
 
     private Ends ofClient() throws IOException {
-        return greeted(GreetingTest.of(null));
+        return greeted(CallerIdentifierTest.of(null));
     }
 
     /** Whatever was said before would have arrived when this returns: connections made earlier are served first. */
@@ -188,7 +188,7 @@ final class FaultProxyTest {
         assertThat(ends.caller().getInputStream().readAllBytes()).isEqualTo(much);
         writing.join();
         echo.join();
-        assertThat(relay.connections()).isZero();
+        assertThat(proxy.connections()).isZero();
     }
 
     @Test
@@ -199,7 +199,7 @@ final class FaultProxyTest {
         ends.answer("after that");
         ends.member().shutdownOutput();
         assertEnded(ends.caller());
-        assertThat(relay.connections()).isZero();
+        assertThat(proxy.connections()).isZero();
 
         Ends others = ofAnn();
         others.member().shutdownOutput();
@@ -207,39 +207,39 @@ final class FaultProxyTest {
         others.call("after that");
         others.caller().close();
         assertEnded(others.member());
-        assertThat(relay.connections()).isZero();
+        assertThat(proxy.connections()).isZero();
     }
 
     @Test
     void itIsKnownWhoHasMadeAConnection() throws Exception {
         Ends ann = ofAnn();
         Ends annAgain = ofAnn();
-        Ends bob = greeted(GreetingTest.of(BOB));
+        Ends bob = greeted(CallerIdentifierTest.of(BOB));
         Ends client = ofClient();
 
-        assertThat(relay.cut(new Caller(ANN))).isEqualTo(2);
+        assertThat(proxy.cut(new Caller(ANN))).isEqualTo(2);
         for (Ends cut : List.of(ann, annAgain)) {
             assertReset(cut.caller());
             assertReset(cut.member());
         }
         bob.call("still here");
         client.call("still here");
-        assertThat(relay.cut(Caller.CLIENT)).isEqualTo(1);
+        assertThat(proxy.cut(Caller.CLIENT)).isEqualTo(1);
         assertReset(client.caller());
         bob.answer("still here");
-        assertThat(relay.connections()).isEqualTo(1);
+        assertThat(proxy.connections()).isEqualTo(1);
         ofAnn().call("back");
     }
 
     @Test
     void aGreetingMayComeInPieces() throws Exception {
-        byte[] greeting = GreetingTest.of(ANN);
+        byte[] greeting = CallerIdentifierTest.of(ANN);
         Ends ends = connect();
-        for (byte piece : greeting) {
-            ends.caller().getOutputStream().write(piece);
+        for (byte chunk : greeting) {
+            ends.caller().getOutputStream().write(chunk);
         }
         assertThat(ends.member().getInputStream().readNBytes(greeting.length)).isEqualTo(greeting);
-        assertThat(relay.cut(new Caller(ANN))).isEqualTo(1);
+        assertThat(proxy.cut(new Caller(ANN))).isEqualTo(1);
     }
 
     @Test
@@ -247,14 +247,14 @@ final class FaultProxyTest {
         Ends http = connect();
         http.call("GET / HTTP/1.1\r\n\r\n");
         http.answer("HTTP/1.1 400 Bad Request\r\n\r\n");
-        assertThat(relay.cut(Caller.CLIENT)).isEqualTo(1);
+        assertThat(proxy.cut(Caller.CLIENT)).isEqualTo(1);
 
         Ends cutOff = connect();
-        say(cutOff.caller(), "PANDO");
+        print(cutOff.caller(), "PANDO");
         cutOff.caller().shutdownOutput();
         assertThat(new String(cutOff.member().getInputStream().readAllBytes(), US_ASCII))
                 .isEqualTo("PANDO");
-        assertThat(relay.cut(Caller.CLIENT)).isEqualTo(1);
+        assertThat(proxy.cut(Caller.CLIENT)).isEqualTo(1);
     }
 
     @Test
@@ -268,32 +268,32 @@ final class FaultProxyTest {
     @Test
     void holdingOneDirectionLetsTheOtherGoOn() throws Exception {
         Ends ann = ofAnn();
-        relay.hold(new Caller(ANN), Direction.FROM_MEMBER);
-        say(ann.member(), "held ");
+        proxy.hold(new Caller(ANN), Direction.FROM_MEMBER);
+        print(ann.member(), "held ");
         ann.call("one");
         letTheRelayForward();
         assertNothingHeard(ann.caller());
 
-        relay.hold(new Caller(ANN), Direction.TO_MEMBER);
-        relay.release(new Caller(ANN), Direction.FROM_MEMBER);
-        say(ann.caller(), "held too ");
-        say(ann.member(), "two");
+        proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
+        proxy.release(new Caller(ANN), Direction.FROM_MEMBER);
+        print(ann.caller(), "held too ");
+        print(ann.member(), "two");
         assertThat(hear(ann.caller(), 8)).isEqualTo("held two");
         letTheRelayForward();
         assertNothingHeard(ann.member());
 
-        relay.release(new Caller(ANN), Direction.TO_MEMBER);
-        say(ann.caller(), "three");
+        proxy.release(new Caller(ANN), Direction.TO_MEMBER);
+        print(ann.caller(), "three");
         assertThat(hear(ann.member(), 14)).isEqualTo("held too three");
     }
 
     @Test
     void onlyWhoIsHeldIsHeld() throws Exception {
-        Ends bob = greeted(GreetingTest.of(BOB));
+        Ends bob = greeted(CallerIdentifierTest.of(BOB));
         Ends client = ofClient();
-        relay.hold(new Caller(ANN), Direction.TO_MEMBER);
-        relay.hold(new Caller(ANN), Direction.FROM_MEMBER);
-        relay.hold(Caller.CLIENT, Direction.TO_MEMBER);
+        proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
+        proxy.hold(new Caller(ANN), Direction.FROM_MEMBER);
+        proxy.hold(Caller.CLIENT, Direction.TO_MEMBER);
         bob.call("a");
         bob.answer("b");
         client.answer("c");
@@ -302,87 +302,87 @@ final class FaultProxyTest {
     @Test
     void whatWasHeldComesInOrderAndItsEndComesLast() throws Exception {
         Ends ann = ofAnn();
-        relay.hold(new Caller(ANN), Direction.TO_MEMBER);
-        StringBuilder said = new StringBuilder();
+        proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
+        StringBuilder output = new StringBuilder();
         for (int i = 0; i < 200; i++) {
-            String piece = i + " ".repeat(i);
-            say(ann.caller(), piece);
-            said.append(piece);
+            String chunk = i + " ".repeat(i);
+            print(ann.caller(), chunk);
+            output.append(chunk);
         }
         ann.caller().shutdownOutput();
         letTheRelayForward();
         assertNothingHeard(ann.member());
 
-        relay.release(new Caller(ANN), Direction.TO_MEMBER);
+        proxy.release(new Caller(ANN), Direction.TO_MEMBER);
         assertThat(new String(ann.member().getInputStream().readAllBytes(), US_ASCII))
-                .isEqualTo(said.toString());
+                .isEqualTo(output.toString());
         ann.answer("heard");
     }
 
     @Test
     void theGreetingOfOneThatIsHeldIsHeld() throws Exception {
-        relay.hold(new Caller(ANN), Direction.TO_MEMBER);
-        byte[] greeting = GreetingTest.of(ANN);
+        proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
+        byte[] greeting = CallerIdentifierTest.of(ANN);
         Ends ann = connect(greeting);
         letTheRelayForward();
         assertNothingHeard(ann.member());
 
-        relay.release(new Caller(ANN), Direction.TO_MEMBER);
+        proxy.release(new Caller(ANN), Direction.TO_MEMBER);
         assertThat(ann.member().getInputStream().readNBytes(greeting.length)).isEqualTo(greeting);
     }
 
     @Test
     void theAnswerToOneThatIsHeldIsHeldOnNewConnectionsToo() throws Exception {
-        relay.hold(new Caller(ANN), Direction.FROM_MEMBER);
+        proxy.hold(new Caller(ANN), Direction.FROM_MEMBER);
         Ends ann = ofAnn();
-        say(ann.member(), "welcome");
+        print(ann.member(), "welcome");
         letTheRelayForward();
         assertNothingHeard(ann.caller());
 
-        relay.release(new Caller(ANN), Direction.FROM_MEMBER);
+        proxy.release(new Caller(ANN), Direction.FROM_MEMBER);
         assertThat(hear(ann.caller(), 7)).isEqualTo("welcome");
     }
 
     @Test
     void thatTheMemberIsGoneIsHeldToo() throws Exception {
         Ends ann = ofAnn();
-        relay.hold(new Caller(ANN), Direction.FROM_MEMBER);
+        proxy.hold(new Caller(ANN), Direction.FROM_MEMBER);
         breakOff(ann.member());
         letTheRelayForward();
-        assertThat(relay.connections()).isEqualTo(1);
-        say(ann.caller(), "are you there?");
+        assertThat(proxy.connections()).isEqualTo(1);
+        print(ann.caller(), "are you there?");
         letTheRelayForward();
 
-        relay.release(new Caller(ANN), Direction.FROM_MEMBER);
+        proxy.release(new Caller(ANN), Direction.FROM_MEMBER);
         assertReset(ann.caller());
-        assertThat(relay.connections()).isZero();
+        assertThat(proxy.connections()).isZero();
     }
 
     @Test
     void thatACallerIsGoneIsPassedOnWhereOnlyWritingToItHasShownIt() throws Exception {
         Ends ann = ofAnn();
-        relay.hold(new Caller(ANN), Direction.TO_MEMBER);
+        proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
         ann.caller().getOutputStream().write(new byte[Flow.MAX_BYTES + 1]); // more than is read of it
         letTheRelayForward();
         breakOff(ann.caller());
-        say(ann.member(), "are you there?");
+        print(ann.member(), "are you there?");
         letTheRelayForward();
 
-        relay.release(new Caller(ANN), Direction.TO_MEMBER);
+        proxy.release(new Caller(ANN), Direction.TO_MEMBER);
         assertThatThrownBy(() -> ann.member().getInputStream().transferTo(OutputStream.nullOutputStream()))
                 .isInstanceOf(SocketException.class);
-        assertThat(relay.connections()).isZero();
+        assertThat(proxy.connections()).isZero();
     }
 
     @Test
     void aSenderThatIsHeldCanSendNoMoreAtSomeTime() throws Exception {
         long far = 64L << 20;
-        try (SocketChannel ann = SocketChannel.open(new InetSocketAddress(LOOPBACK, port(relay)))) {
+        try (SocketChannel ann = SocketChannel.open(new InetSocketAddress(LOOPBACK, port(proxy)))) {
             Socket atMember = tracked(member.accept());
-            byte[] greeting = GreetingTest.of(ANN);
+            byte[] greeting = CallerIdentifierTest.of(ANN);
             ann.write(ByteBuffer.wrap(greeting));
             atMember.getInputStream().readNBytes(greeting.length);
-            relay.hold(new Caller(ANN), Direction.TO_MEMBER);
+            proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
             ann.configureBlocking(false);
 
             byte[] much = new byte[(1 << 16) + 1];
@@ -400,7 +400,7 @@ final class FaultProxyTest {
             }
             assertThat(sent).isGreaterThan(Flow.MAX_BYTES).isLessThan(far);
 
-            relay.release(new Caller(ANN), Direction.TO_MEMBER);
+            proxy.release(new Caller(ANN), Direction.TO_MEMBER);
             for (long left = sent; left > 0; left -= much.length) {
                 byte[] heard = atMember.getInputStream().readNBytes((int) Math.min(left, much.length));
                 assertThat(heard)
@@ -414,11 +414,11 @@ final class FaultProxyTest {
     @Test
     void delayedBytesComeInOrderAndNotBefore() throws Exception {
         Ends ann = ofAnn();
-        relay.delay(Duration.ofMillis(30), Duration.ofMillis(20), 0);
+        proxy.delay(Duration.ofMillis(30), Duration.ofMillis(20), 0);
         assertDelayed(ann.caller(), ann.member(), 30);
         assertDelayed(ann.member(), ann.caller(), 30);
 
-        relay.delay(Duration.ZERO, Duration.ZERO, 0);
+        proxy.delay(Duration.ZERO, Duration.ZERO, 0);
         ann.call("at once");
         ann.answer("at once");
     }
@@ -426,7 +426,7 @@ final class FaultProxyTest {
     @Test
     void whatIsLostIsSentAgain() throws Exception {
         Ends ann = ofAnn();
-        relay.delay(Duration.ZERO, Duration.ZERO, 100);
+        proxy.delay(Duration.ZERO, Duration.ZERO, 100);
         assertDelayed(ann.caller(), ann.member(), 200);
     }
 
@@ -445,7 +445,7 @@ final class FaultProxyTest {
     @Test
     void theEndIsDelayedToo() throws Exception {
         Ends ann = ofAnn();
-        relay.delay(Duration.ofMillis(30), Duration.ZERO, 0);
+        proxy.delay(Duration.ofMillis(30), Duration.ZERO, 0);
         long startNs = System.nanoTime();
         ann.caller().shutdownOutput();
         assertEnded(ann.member());
@@ -459,11 +459,11 @@ final class FaultProxyTest {
         }
         member.close();
         assertThatThrownBy(() -> dial().getInputStream().read()).isInstanceOf(SocketException.class);
-        assertThat(relay.connections()).isZero();
+        assertThat(proxy.connections()).isZero();
 
         try (ServerSocket again = new ServerSocket(0, 50, LOOPBACK)) {
             again.setSoTimeout(LIMIT_MS);
-            relay.forwardTo("127.0.0.1:" + again.getLocalPort());
+            proxy.forwardTo("127.0.0.1:" + again.getLocalPort());
             new Ends(dial(), tracked(again.accept())).call("You are back?");
         }
     }
@@ -476,14 +476,14 @@ final class FaultProxyTest {
         Ends again = ofAnn();
         breakOff(again.member());
         assertReset(again.caller());
-        assertThat(relay.connections()).isZero();
+        assertThat(proxy.connections()).isZero();
     }
 
     @Test
     void oneThatIsHeldIsCutAllTheSame() throws Exception {
         Ends ann = ofAnn();
-        relay.hold(new Caller(ANN), Direction.FROM_MEMBER);
-        assertThat(relay.cut(new Caller(ANN))).isEqualTo(1);
+        proxy.hold(new Caller(ANN), Direction.FROM_MEMBER);
+        assertThat(proxy.cut(new Caller(ANN))).isEqualTo(1);
         assertReset(ann.caller());
         assertReset(ann.member());
     }
@@ -492,8 +492,8 @@ final class FaultProxyTest {
     void nothingIsLeftOfOneThatIsClosed() throws Exception {
         Ends ann = ofAnn();
         Ends held = ofClient();
-        relay.hold(Caller.CLIENT, Direction.TO_MEMBER);
-        relay.close();
+        proxy.hold(Caller.CLIENT, Direction.TO_MEMBER);
+        proxy.close();
 
         for (Ends closed : List.of(ann, held)) {
             assertReset(closed.caller());
@@ -502,15 +502,15 @@ final class FaultProxyTest {
         assertThatThrownBy(this::dial).isInstanceOf(ConnectException.class);
         assertThat(Thread.getAllStackTraces().keySet())
                 .extracting(Thread::getName)
-                .doesNotContain("relay-" + port(relay));
-        relay.release(Caller.CLIENT, Direction.TO_MEMBER); // no matter
-        assertThat(relay.cut(Caller.CLIENT)).isZero();
-        relay.close();
+                .doesNotContain("relay-" + port(proxy));
+        proxy.release(Caller.CLIENT, Direction.TO_MEMBER); // no matter
+        assertThat(proxy.cut(Caller.CLIENT)).isZero();
+        proxy.close();
     }
 
     @Test
     void aDelayIsNotNegative() {
-        assertThatThrownBy(() -> relay.delay(Duration.ofMillis(-1), Duration.ZERO, 0))
+        assertThatThrownBy(() -> proxy.delay(Duration.ofMillis(-1), Duration.ZERO, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Invalid delay PT-0.001S, jitter PT0S or loss percentage 0.");
     }

@@ -38,11 +38,11 @@ final class RelayedMembersTest {
         }
     }
 
-    private RaftOptions options(String name, FaultProxy relay) {
+    private RaftOptions options(String name, FaultProxy proxy) {
         return Raft.options()
                 .dataDir(folder.resolve(name))
                 .electionTimeout(Duration.ofMillis(500))
-                .advertise(relay.address());
+                .advertise(proxy.address());
     }
 
     private static void awaitTerm(Member member, Predicate<Term> isIt) {
@@ -65,14 +65,14 @@ final class RelayedMembersTest {
         }
     }
 
-    private static void holdBothWays(FaultProxy relay, Caller caller) {
-        relay.hold(caller, Direction.TO_MEMBER);
-        relay.hold(caller, Direction.FROM_MEMBER);
+    private static void holdBothWays(FaultProxy proxy, Caller caller) {
+        proxy.hold(caller, Direction.TO_MEMBER);
+        proxy.hold(caller, Direction.FROM_MEMBER);
     }
 
-    private static void releaseBothWays(FaultProxy relay, Caller caller) {
-        relay.release(caller, Direction.TO_MEMBER);
-        relay.release(caller, Direction.FROM_MEMBER);
+    private static void releaseBothWays(FaultProxy proxy, Caller caller) {
+        proxy.release(caller, Direction.TO_MEMBER);
+        proxy.release(caller, Direction.FROM_MEMBER);
     }
 
     @Test

@@ -9,11 +9,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** Identifies a connection's caller from its handshake. Stateless and thread-safe. */
-final class Greeting {
+final class CallerIdentifier {
     private static final byte[] MAGIC = Handshake.magic();
     private static final int FRAME_OFFSET = MAGIC.length + FrameCodec.LENGTH_BYTES;
 
-    private Greeting() {}
+    private CallerIdentifier() {}
 
     /**
      * Identifies the caller.

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-final class GreetingTest {
+final class CallerIdentifierTest {
     private static final MemberId ANN = new MemberId(1, 2);
 
     /** What somebody says who connects; a client if it gives no id. */
@@ -24,10 +24,10 @@ final class GreetingTest {
     void aMemberIsKnownAsSoonAsItsGreetingIsThereAndNotBefore() {
         byte[] greeting = of(ANN);
         for (int length = 0; length < greeting.length; length++) {
-            assertThat(Greeting.caller(Arrays.copyOf(greeting, length))).isEmpty();
+            assertThat(CallerIdentifier.caller(Arrays.copyOf(greeting, length))).isEmpty();
         }
-        assertThat(Greeting.caller(greeting)).contains(new Caller(ANN));
-        assertThat(Greeting.caller(Arrays.copyOf(greeting, greeting.length + 9)))
+        assertThat(CallerIdentifier.caller(greeting)).contains(new Caller(ANN));
+        assertThat(CallerIdentifier.caller(Arrays.copyOf(greeting, greeting.length + 9)))
                 .contains(new Caller(ANN));
     }
 
@@ -39,21 +39,21 @@ final class GreetingTest {
 
     @Test
     void whoGivesNoIdIsAClient() {
-        assertThat(Greeting.caller(of(null))).contains(Caller.CLIENT);
+        assertThat(CallerIdentifier.caller(of(null))).contains(Caller.CLIENT);
     }
 
     @Test
     void whatIsNoGreetingIsAClientsAtOnce() {
-        assertThat(Greeting.caller("GET / HTTP/1.1\r\n".getBytes(US_ASCII))).contains(Caller.CLIENT);
-        assertThat(Greeting.caller("P!".getBytes(US_ASCII))).contains(Caller.CLIENT);
+        assertThat(CallerIdentifier.caller("GET / HTTP/1.1\r\n".getBytes(US_ASCII))).contains(Caller.CLIENT);
+        assertThat(CallerIdentifier.caller("P!".getBytes(US_ASCII))).contains(Caller.CLIENT);
     }
 
     @Test
     void whatIsAGreetingOnlyAtItsBeginningIsAClients() {
         int length = Handshake.magic().length;
-        assertThat(Greeting.caller(changed(length, 0x7f))).contains(Caller.CLIENT); // far too long
-        assertThat(Greeting.caller(changed(length + 3, 8))).contains(Caller.CLIENT); // too short for its header
-        assertThat(Greeting.caller(changed(length + 12, 2))).contains(Caller.CLIENT); // another type of frame
+        assertThat(CallerIdentifier.caller(changed(length, 0x7f))).contains(Caller.CLIENT); // far too long
+        assertThat(CallerIdentifier.caller(changed(length + 3, 8))).contains(Caller.CLIENT); // too short for its header
+        assertThat(CallerIdentifier.caller(changed(length + 12, 2))).contains(Caller.CLIENT); // another type of frame
     }
 
     private static byte[] changed(int offset, int value) {

@@ -19,7 +19,7 @@ import java.util.List;
  * @param leaves {@link Report#leave} for each member that left
  * @param longestGap the longest time during which appends were pending and none was acknowledged
  */
-record ScenarioFigures(
+record ScenarioMetrics(
         String name,
         int rounds,
         long seed,
