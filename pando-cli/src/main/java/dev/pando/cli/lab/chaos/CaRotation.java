@@ -4,7 +4,7 @@ import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
 
-/** The authority that has signed all certificates is replaced while everybody goes on. */
+/** Fault: rotates the certificate authority and all certificates while the cluster keeps running. */
 final class CaRotation implements Fault {
     private final Cluster cluster;
     private final Certificates certificates;
@@ -20,13 +20,13 @@ final class CaRotation implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
-        certificates.replaceAuthority(this::knock);
-        return Harm.past("replaced the authority of all certificates");
+    public Injection inject() throws IOException, InterruptedException {
+        certificates.replaceAuthority(this::triggerReload);
+        return Injection.past("rotated the certificate authority");
     }
 
-    /** Who is connected to looks at its files. */
-    private void knock() {
+    /** Connects to each member, because a new connection makes it check its certificate files for changes. */
+    private void triggerReload() {
         for (MemberProcess member : cluster.members()) {
             cluster.connectTo(member).close();
         }

@@ -21,32 +21,32 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * One run: the cluster is grown, clients begin, the nemesis goes through its time; then everything is read once more through
- * each member, and what everybody was answered is judged. For one thread.
+ * One chaos run: starts the cluster and the clients, lets the {@link Nemesis} inject faults, reads everything back
+ * through each member and checks the recorded history. Not thread-safe.
  */
 final class ChaosRun {
     private final Settings settings;
     private final Cluster cluster;
-    private final FaultEnvironment surroundings;
+    private final FaultEnvironment faultEnvironment;
     private final CliContext environment;
-    private final ProgressLog narrator;
+    private final ProgressLog progressLog;
     private final Calls calls;
     private final Workload workload;
     private final List<PandoClient> connections = new ArrayList<>();
 
     /**
-     * How it goes.
+     * Settings of a chaos run.
      *
-     * @param seed of whatever is random here; what the processes make of it is their own
+     * @param seed the random seed for faults and clients; it does not control process timing
      * @param time how long faults are injected
-     * @param members that there are at once
-     * @param clients programs that are no members; one more has a read replica of its own
-     * @param workload what they do
-     * @param keys of the map that they all use
-     * @param operationsPerSecond of all of them together, when nothing holds them up
-     * @param faults to choose from; those that the network can't do are left out
-     * @param reads how clients read
-     * @param raft what all members have
+     * @param members the cluster size
+     * @param clients the number of remote clients; one additional client uses its own read replica
+     * @param workload what the clients do
+     * @param keys the number of map keys, shared by all clients
+     * @param operationsPerSecond the target rate of all clients together
+     * @param faults the faults to choose from; unsupported ones are skipped
+     * @param reads the read consistency
+     * @param raft the options of all members
      */
     record Settings(
             long seed,
@@ -63,7 +63,7 @@ final class ChaosRun {
             faults = Set.copyOf(faults);
         }
 
-        /** How many entries of clients each member has to keep to the end, at most. */
+        /** The maximum number of client entries that each member must retain until the end of the run. */
         long keptEntries() {
             return workload == Workload.Kind.LOG ? time.toSeconds() * operationsPerSecond : 0;
         }
@@ -73,14 +73,14 @@ final class ChaosRun {
         }
     }
 
-    /** @param history gets a line for each call */
+    /** @param history receives one line per call */
     ChaosRun(
-            Settings settings, Cluster cluster, FaultEnvironment surroundings, CliContext environment, Writer history) {
+            Settings settings, Cluster cluster, FaultEnvironment faultEnvironment, CliContext environment, Writer history) {
         this.settings = settings;
         this.cluster = cluster;
-        this.surroundings = surroundings;
+        this.faultEnvironment = faultEnvironment;
         this.environment = environment;
-        this.narrator = new ProgressLog(environment);
+        this.progressLog = new ProgressLog(environment);
         this.calls = new Calls(history, System::nanoTime);
         this.workload = switch (settings.workload()) {
             case MAP -> new MapWorkload(settings, calls);
@@ -89,57 +89,57 @@ final class ChaosRun {
     }
 
     /**
-     * Whatever the cluster does not come through is among the violations.
+     * Runs the test. Any fault that the cluster does not survive is reported as a violation.
      *
-     * @throws CommandException if it does not even come about
+     * @throws CommandException if the cluster cannot be started
      */
     Report run() throws IOException, InterruptedException {
         Availability availability = new Availability();
         Nemesis nemesis = nemesis(availability);
-        narrator.say("seed %d, %d members on %s", settings.seed(), settings.members(), surroundings.label());
+        progressLog.print("seed %d, %d members on %s", settings.seed(), settings.members(), faultEnvironment.label());
         cluster.grow(settings.members());
         try (Member replica = replica()) {
             List<String> violations = new ArrayList<>();
-            long endNs = useAndTorment(clients(replica), nemesis, violations);
+            long endNs = runClientsAndFaults(clients(replica), nemesis, violations);
             if (violations.isEmpty()) {
                 readThroughAll(violations);
             }
             List<Call> all = calls.ended(Call.class);
-            narrator.say("judging %,d calls", all.size());
+            progressLog.print("checking %,d calls", all.size());
             violations.addAll(workload.violations());
             return new Report(
                     settings.seed(),
-                    surroundings.label(),
+                    faultEnvironment.label(),
                     settings.members(),
                     violations,
                     Report.Tally.of(all),
                     nemesis.counts(),
                     availability.until(endNs, all),
                     Gap.longest(all),
-                    narrator.sinceStart());
+                    progressLog.sinceStart());
         } finally {
             connections.forEach(PandoClient::close);
         }
     }
 
-    /** Gives the moment of the run at which the nemesis was done, or gave up. */
-    private long useAndTorment(List<Runnable> clients, Nemesis nemesis, List<String> violations)
+    /** Runs the clients and the nemesis. Returns the time at which the nemesis finished or gave up. */
+    private long runClientsAndFaults(List<Runnable> clients, Nemesis nemesis, List<String> violations)
             throws IOException, InterruptedException {
         try (Clients atWork = new Clients(clients, everyNs(clients.size()))) {
             atWork.start();
-            narrator.say("%d clients %s", clients.size(), workload.label());
-            torment(nemesis, violations);
+            progressLog.print("%d clients %s", clients.size(), workload.label());
+            injectFaults(nemesis, violations);
             long endNs = calls.nowNs();
             atWork.end();
             Throwable failure = atWork.failure();
             if (failure != null) {
-                violations.add("a client has failed: " + failure);
+                violations.add("a client failed: " + failure);
             }
             return endNs;
         }
     }
 
-    private void torment(Nemesis nemesis, List<String> violations) throws IOException, InterruptedException {
+    private void injectFaults(Nemesis nemesis, List<String> violations) throws IOException, InterruptedException {
         long untilNs = calls.nowNs() + settings.time().toNanos();
         try (Progress progress = Progress.of(environment, "chaos", 100, " %", 1)) {
             nemesis.run(untilNs, part -> progress.stepTo(Math.round(part * 100)));
@@ -152,12 +152,12 @@ final class ChaosRun {
         return 1_000_000_000L * clients / settings.operationsPerSecond();
     }
 
-    /** A member of a program that is a client itself. */
+    /** Starts the read replica that the in-process client uses. */
     private Member replica() throws IOException {
-        Certificates certificates = surroundings.certificates();
+        Certificates certificates = faultEnvironment.certificates();
         RaftOptions options = settings.raft().ephemeral().readReplica();
         return workload.register(certificates == null ? options.insecure() : options.tls(certificates.ofReplica()))
-                .join(surroundings.network().ownAddress(), addresses());
+                .join(faultEnvironment.network().ownAddress(), addresses());
     }
 
     private List<String> addresses() {
@@ -184,31 +184,31 @@ final class ChaosRun {
                 settings.electionTimeout().multipliedBy(10),
                 calls,
                 availability,
-                narrator);
+                progressLog);
     }
 
     private List<Fault> faults(Random random) {
-        SupportedFaults repertoire =
-                new SupportedFaults(settings.faults(), cluster, surroundings, random, settings.electionTimeout());
-        if (repertoire.faults().isEmpty()) {
+        SupportedFaults supported =
+                new SupportedFaults(settings.faults(), cluster, faultEnvironment, random, settings.electionTimeout());
+        if (supported.faults().isEmpty()) {
             throw new CommandException(
-                    "none of these faults can be done here: " + String.join(", ", repertoire.leftOut()));
+                    "none of the requested faults is supported here: " + String.join(", ", supported.skipped()));
         }
-        if (!repertoire.leftOut().isEmpty()) {
-            narrator.say("left out: %s", String.join(", ", repertoire.leftOut()));
+        if (!supported.skipped().isEmpty()) {
+            progressLog.print("skipping unsupported faults: %s", String.join(", ", supported.skipped()));
         }
-        return repertoire.faults();
+        return supported.faults();
     }
 
-    /** Every member answers for itself: what it has is judged with the rest. */
+    /** Reads the final state through each member, and adds those reads to what is checked. */
     private void readThroughAll(List<String> violations) throws InterruptedException {
-        narrator.say("reading everything through each member");
+        progressLog.print("reading everything through each member");
         int number = settings.clients() + 1;
         for (MemberProcess member : cluster.members()) {
             try (PandoClient connection = cluster.connectTo(member)) {
                 workload.readThrough(member.toString(), number++, connection);
             } catch (RaftException e) {
-                violations.add("%s lets no client in although nothing is in its way any more: %s"
+                violations.add("cannot connect to %s although all faults are healed: %s"
                         .formatted(member, e.getMessage()));
             }
         }

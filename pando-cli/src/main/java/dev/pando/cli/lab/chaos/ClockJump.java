@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** The wall clocks of some members jump by hours or days, and back again later. Nothing may come of it. */
+/** Fault: shifts some members' wall clocks by hours or days, and later back. This must have no effect. */
 final class ClockJump implements Fault {
     private static final int MAX_HOURS = 20 * 24;
 
@@ -27,13 +27,13 @@ final class ClockJump implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
+    public Injection inject() throws IOException, InterruptedException {
         List<MemberProcess> wrong = List.copyOf(victims.some());
         int hours = 1 + random.nextInt(random.nextBoolean() ? 24 : MAX_HOURS);
         int difference = random.nextBoolean() ? hours : -hours;
         set(wrong, Duration.ofHours(difference));
-        String what = "had the clocks of %s jump by %+,d h".formatted(Names.of(wrong), difference);
-        return new Harm(what, Set.of(), () -> set(wrong, Duration.ZERO));
+        String what = "shifted the clocks of %s by %+,d h".formatted(Names.of(wrong), difference);
+        return new Injection(what, Set.of(), () -> set(wrong, Duration.ZERO));
     }
 
     private void set(List<MemberProcess> members, Duration difference) throws IOException {

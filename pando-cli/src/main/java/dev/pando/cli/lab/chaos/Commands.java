@@ -7,32 +7,32 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The system's own programs, each for a moment. */
+/** Runs short-lived system commands. */
 final class Commands {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private Commands() {}
 
-    /** How a command has ended, and what it said. */
-    record Ended(int exitCode, String said) {}
+    /** A command's exit code and output. */
+    record Ended(int exitCode, String output) {}
 
     /** @throws CommandException if it fails */
     static void run(String... command) throws IOException, InterruptedException {
         Ended ended = ended(List.of(command));
         if (ended.exitCode() != 0) {
             throw new CommandException(
-                    "`" + String.join(" ", command) + "` failed: " + ended.said() + "; use --network relay");
+                    "`" + String.join(" ", command) + "` failed: " + ended.output() + "; use --network relay");
         }
     }
 
     static Ended ended(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (!process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             process.destroyForcibly();
-            return new Ended(-1, "it did not end");
+            return new Ended(-1, "timed out");
         }
-        return new Ended(process.exitValue(), said.strip());
+        return new Ended(process.exitValue(), output.strip());
     }
 }

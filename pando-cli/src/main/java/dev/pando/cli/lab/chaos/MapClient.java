@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A client of the map: reads, puts, and compares and sets what it has just read, one call after the other, on keys that all
- * clients use. For one thread.
+ * A map client that issues one call at a time on keys shared by all clients: a read, a put, or a compare-and-set of a
+ * value it has just read. Not thread-safe.
  */
 final class MapClient {
     private static final int READS_PERCENT = 50;
@@ -28,9 +28,9 @@ final class MapClient {
     private final AtomicLong lastValue;
 
     /**
-     * @param number from 0
-     * @param reads how it reads
-     * @param lastValue that any client has written: each takes the next
+     * @param number the client's number, from 0
+     * @param reads the read consistency
+     * @param lastValue a counter shared by all clients, which makes written values unique
      */
     MapClient(int number, ReplicatedMap map, Consistency reads, Random random, Calls calls, AtomicLong lastValue) {
         this.number = number;
@@ -45,7 +45,7 @@ final class MapClient {
         return "k" + number;
     }
 
-    /** One call, or a read and a compare-and-set after it, on one of so many keys. */
+    /** Performs one call, or a read followed by a compare-and-set, on a random key. */
     void step(int keys) {
         String key = key(random.nextInt(keys));
         int choice = random.nextInt(100);
@@ -69,7 +69,7 @@ final class MapClient {
             long version = found.map(MapValue::version).orElse(MapCall.NO_VERSION);
             return ended(Kind.READ, key, value, MapCall.ABSENT, version, start, Outcome.OK);
         } catch (RaftException e) {
-            return ended(Kind.READ, key, MapCall.ABSENT, MapCall.ABSENT, MapCall.UNSAID, start, Outcome.FAIL);
+            return ended(Kind.READ, key, MapCall.ABSENT, MapCall.ABSENT, MapCall.UNKNOWN_VERSION, start, Outcome.FAIL);
         }
     }
 
@@ -80,7 +80,7 @@ final class MapClient {
             long version = map.put(key, bytes(value));
             ended(Kind.PUT, key, value, MapCall.ABSENT, version, start, Outcome.OK);
         } catch (RaftException e) {
-            ended(Kind.PUT, key, value, MapCall.ABSENT, MapCall.UNSAID, start, Outcome.after(e));
+            ended(Kind.PUT, key, value, MapCall.ABSENT, MapCall.UNKNOWN_VERSION, start, Outcome.after(e));
         }
     }
 
@@ -92,7 +92,7 @@ final class MapClient {
             Outcome outcome = update.done() ? Outcome.OK : Outcome.FAIL;
             ended(Kind.CAS, key, value, found.value(), update.version(), start, outcome);
         } catch (RaftException e) {
-            ended(Kind.CAS, key, value, found.value(), MapCall.UNSAID, start, Outcome.after(e));
+            ended(Kind.CAS, key, value, found.value(), MapCall.UNKNOWN_VERSION, start, Outcome.after(e));
         }
     }
 

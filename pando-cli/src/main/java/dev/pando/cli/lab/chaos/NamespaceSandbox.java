@@ -15,35 +15,35 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Runs this program once more, in network, mount and process namespaces of its own: the kernel ends all that runs in them, and
- * takes away what was set up there, when that program ends, however it does. It ends in good order when its standard input does, and so
- * with whoever runs it. Needs root, and {@code unshare} and {@code ip}.
+ * Reruns this CLI in new network, mount and PID namespaces. However the child exits, the kernel kills all processes in
+ * them and removes what was set up there. The child shuts down gracefully when its standard input closes, so it never
+ * outlives its parent. Requires root, {@code unshare} and {@code ip}.
  */
 final class NamespaceSandbox {
-    private static final int END_PATIENCE_S = 10;
+    private static final int EXIT_TIMEOUT_S = 10;
     private static final int BUFFER_BYTES = 8 << 10;
 
-    /** Where namespaces get their names: a folder that nobody else sees. */
+    /** Holds the network namespace names. A private tmpfs is mounted over it inside the sandbox. */
     private static final Path HIDDEN = Path.of("/run");
 
-    /** For whatever is to be gone with the enclosure. */
+    /** The parent of the members' disks, which disappear with the sandbox. */
     static final Path DISKS = HIDDEN.resolve("pando-disks");
 
     private static final String SCRIPT =
             "mount -t tmpfs tmpfs " + HIDDEN + " && mkdir " + HIDDEN + "/netns && exec \"$@\"";
 
-    /** All that a run needs. */
+    /** A shell command that tests every capability a run needs. */
     private static final String PROBE = "ip link add pando0 type bridge && ip netns add probe"
             + " && ip link add probe0 type veth peer name eth0 netns probe && ip -n probe link set lo up";
 
     private NamespaceSandbox() {}
 
-    /** Whether this machine and this user can. */
+    /** Whether this host and user can create the sandbox. */
     static boolean isPossible() throws IOException, InterruptedException {
         if (!Stream.of("unshare", "ip", "sh", "mount", "mkdir").allMatch(NamespaceSandbox::isOnPath)) {
             return false;
         }
-        return new ProcessBuilder(enclosed(List.of("sh", "-c", PROBE)))
+        return new ProcessBuilder(sandboxed(List.of("sh", "-c", PROBE)))
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .start()
@@ -51,20 +51,20 @@ final class NamespaceSandbox {
                 == 0;
     }
 
-    /** Whether a file there would be gone with the enclosure. */
+    /** Whether a file at this path would disappear with the sandbox. */
     static boolean hides(Path file) {
         return file.toAbsolutePath().normalize().startsWith(HIDDEN);
     }
 
-    /** Runs it with these arguments, and passes on what it prints; gives its exit code. */
+    /** Runs the CLI in the sandbox, forwards its output and returns its exit code. */
     static int run(ProgramCommand program, List<String> arguments, CliContext environment)
             throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(enclosed(program.with(arguments))).start();
+        Process process = new ProcessBuilder(sandboxed(program.with(arguments))).start();
         ShutdownHook hook = ShutdownHook.add("chaos-enclosure", () -> end(process));
         try {
-            Thread errors = new Thread(() -> passOn(process.getErrorStream(), environment.err()), "enclosed-stderr");
+            Thread errors = new Thread(() -> forward(process.getErrorStream(), environment.err()), "enclosed-stderr");
             errors.start();
-            passOn(process.getInputStream(), environment.out());
+            forward(process.getInputStream(), environment.out());
             errors.join();
             return process.waitFor();
         } finally {
@@ -73,8 +73,8 @@ final class NamespaceSandbox {
         }
     }
 
-    /** Returns at the end of what there is. */
-    private static void passOn(InputStream from, PrintStream to) {
+    /** Copies a stream until it ends. */
+    private static void forward(InputStream from, PrintStream to) {
         byte[] bytes = new byte[BUFFER_BYTES];
         try {
             for (int count = from.read(bytes); count >= 0; count = from.read(bytes)) {
@@ -86,11 +86,11 @@ final class NamespaceSandbox {
         }
     }
 
-    /** Within the enclosure: ends this process when its standard input ends. */
+    /** Called inside the sandbox: makes this process exit when its standard input closes. */
     static void endWithInput(InputStream in) {
         Thread watch = new Thread(
                 () -> {
-                    passOn(in, new PrintStream(PrintStream.nullOutputStream()));
+                    forward(in, new PrintStream(PrintStream.nullOutputStream()));
                     System.exit(1);
                 },
                 "chaos-stdin");
@@ -98,7 +98,7 @@ final class NamespaceSandbox {
         watch.start();
     }
 
-    private static List<String> enclosed(List<String> command) {
+    private static List<String> sandboxed(List<String> command) {
         List<String> all = new ArrayList<>(List.of("unshare", "--net", "--mount", "--propagation", "private"));
         all.addAll(List.of("--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", SCRIPT, "sh"));
         all.addAll(command);
@@ -108,8 +108,8 @@ final class NamespaceSandbox {
     private static void end(Process process) {
         try {
             process.getOutputStream().close();
-            if (!process.waitFor(END_PATIENCE_S, TimeUnit.SECONDS)) {
-                process.destroyForcibly(); // and the kernel whatever runs in it
+            if (!process.waitFor(EXIT_TIMEOUT_S, TimeUnit.SECONDS)) {
+                process.destroyForcibly(); // the kernel then kills everything in the sandbox
             }
         } catch (IOException | InterruptedException e) {
             process.destroyForcibly();

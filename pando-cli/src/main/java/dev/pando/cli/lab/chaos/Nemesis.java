@@ -1,6 +1,6 @@
 package dev.pando.cli.lab.chaos;
 
-import dev.pando.cli.lab.chaos.Fault.Harm;
+import dev.pando.cli.lab.chaos.Fault.Injection;
 import dev.pando.cli.lab.process.Await;
 import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
@@ -22,15 +22,15 @@ import java.util.Set;
 import java.util.function.DoubleConsumer;
 
 /**
- * Does harm, lets it stand for a while, mends it, waits until the cluster serves again, and goes on so until time is over;
- * sometimes two faults stand at once. For one thread.
+ * Schedules faults. Until time runs out, it injects a fault, leaves it active for a while, heals it and waits for the
+ * cluster to serve again. Sometimes two faults are active at once. Not thread-safe.
  */
 final class Nemesis {
-    private static final int MAX_CALM_MS = 3_000;
+    private static final int MAX_IDLE_MS = 3_000;
     private static final int SECOND_PERCENT = 30;
 
-    /** Those that stand for a while, so that another can be added. */
-    private static final Set<FaultKind> STANDING = EnumSet.of(
+    /** The faults that stay active until healed, and so can overlap with another. */
+    private static final Set<FaultKind> SUSTAINED = EnumSet.of(
             FaultKind.KILL,
             FaultKind.PAUSE,
             FaultKind.PARTITION,
@@ -38,7 +38,7 @@ final class Nemesis {
             FaultKind.FULL_DISK,
             FaultKind.CLOCK_JUMP);
 
-    /** How long the cluster may take, at the least, to acknowledge a write once nothing is in its way. */
+    /** The minimum time that the cluster is given to acknowledge a write after all faults are healed. */
     private static final Duration MIN_RECOVERY_LIMIT = Duration.ofSeconds(30);
 
     private final Cluster cluster;
@@ -47,12 +47,12 @@ final class Nemesis {
     private final Duration longest;
     private final Calls calls;
     private final Availability availability;
-    private final ProgressLog narrator;
+    private final ProgressLog progressLog;
     private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
 
     /**
-     * @param faults to choose from
-     * @param longest that any of them stands
+     * @param faults the faults to choose from
+     * @param longest the maximum time that a fault stays active
      * @param availability is told whether a majority is healthy
      */
     Nemesis(
@@ -62,94 +62,94 @@ final class Nemesis {
             Duration longest,
             Calls calls,
             Availability availability,
-            ProgressLog narrator) {
+            ProgressLog progressLog) {
         this.cluster = cluster;
         this.faults = List.copyOf(faults);
         this.random = random;
         this.longest = longest;
         this.calls = calls;
         this.availability = availability;
-        this.narrator = narrator;
+        this.progressLog = progressLog;
     }
 
     /**
-     * Goes on until a moment of the run; nothing stands when it returns.
+     * Injects faults until the given time of the run. No fault is active on return.
      *
-     * @param elapsed is told again and again which part of the time is over, from 0 to 1
-     * @throws CommandException if the cluster did not come through something, or does not serve when all is mended
+     * @param elapsed repeatedly receives the elapsed fraction of the time, from 0 to 1
+     * @throws CommandException if the cluster does not survive a fault, or does not recover after healing
      */
     void run(long untilNs, DoubleConsumer elapsed) throws IOException, InterruptedException {
         availability.majorityIs(true, calls.nowNs());
         while (calls.nowNs() < untilNs) {
-            Thread.sleep(random.nextInt(MAX_CALM_MS));
-            harmAndMend();
+            Thread.sleep(random.nextInt(MAX_IDLE_MS));
+            injectAndHeal();
             elapsed.accept(Math.min(1, calls.nowNs() / (double) untilNs));
         }
     }
 
-    /** How often each was done, and felt. */
+    /** How often each kind of fault was injected and had an effect. */
     Map<FaultKind, Integer> counts() {
         return Map.copyOf(counts);
     }
 
-    private void harmAndMend() throws IOException, InterruptedException {
-        Map<FaultKind, Harm> harms = new LinkedHashMap<>();
-        FaultKind first = inflict(faults, harms);
+    private void injectAndHeal() throws IOException, InterruptedException {
+        Map<FaultKind, Injection> injections = new LinkedHashMap<>();
+        FaultKind first = inject(faults, injections);
         List<Fault> more = faults.stream()
-                .filter(fault -> STANDING.contains(fault.kind()) && fault.kind() != first)
+                .filter(fault -> SUSTAINED.contains(fault.kind()) && fault.kind() != first)
                 .toList();
-        if (STANDING.contains(first) && !more.isEmpty() && random.nextInt(100) < SECOND_PERCENT) {
-            inflict(more, harms);
+        if (SUSTAINED.contains(first) && !more.isEmpty() && random.nextInt(100) < SECOND_PERCENT) {
+            inject(more, injections);
         }
-        if (STANDING.contains(first)) {
+        if (SUSTAINED.contains(first)) {
             Thread.sleep(random.nextInt((int) longest.toMillis()));
         }
-        for (Map.Entry<FaultKind, Harm> harm : harms.entrySet()) {
-            if (harm.getValue().effect().isFelt()) {
-                counts.merge(harm.getKey(), 1, Integer::sum);
+        for (Map.Entry<FaultKind, Injection> injection : injections.entrySet()) {
+            if (injection.getValue().effect().tookEffect()) {
+                counts.merge(injection.getKey(), 1, Integer::sum);
             }
         }
-        List<Harm> latestFirst = new ArrayList<>(harms.values());
+        List<Injection> latestFirst = new ArrayList<>(injections.values());
         Collections.reverse(latestFirst);
-        for (Harm harm : latestFirst) {
-            harm.mending().mend();
+        for (Injection injection : latestFirst) {
+            injection.healer().heal();
         }
         tellAvailability(List.of());
         awaitService();
         for (MemberProcess member : cluster.members()) {
             if (!member.isRunning()) {
-                throw member.failure("has ended, and nobody had it end");
+                throw member.failure("exited unexpectedly");
             }
         }
     }
 
-    private FaultKind inflict(List<Fault> choice, Map<FaultKind, Harm> harms) throws IOException, InterruptedException {
+    private FaultKind inject(List<Fault> choice, Map<FaultKind, Injection> injections) throws IOException, InterruptedException {
         Fault fault = choice.get(random.nextInt(choice.size()));
-        Harm harm = fault.inflict();
-        harms.put(fault.kind(), harm);
-        tellAvailability(harms.values());
-        narrator.say("%s", harm.what());
+        Injection injection = fault.inject();
+        injections.put(fault.kind(), injection);
+        tellAvailability(injections.values());
+        progressLog.print("%s", injection.what());
         return fault.kind();
     }
 
-    private void tellAvailability(Collection<Harm> harms) {
+    private void tellAvailability(Collection<Injection> injections) {
         Set<MemberProcess> victims = new HashSet<>();
-        harms.forEach(harm -> victims.addAll(harm.victims()));
+        injections.forEach(injection -> victims.addAll(injection.victims()));
         int members = cluster.members().size();
         availability.majorityIs((members - victims.size()) * 2 > members, calls.nowNs());
     }
 
-    /** Three of the longest, which are ten election timeouts each, or the least. */
+    /** Three times the maximum fault duration of ten election timeouts, but at least the minimum. */
     private Duration recoveryLimit() {
         Duration limit = longest.multipliedBy(3);
         return limit.compareTo(MIN_RECOVERY_LIMIT) < 0 ? MIN_RECOVERY_LIMIT : limit;
     }
 
     private void awaitService() throws InterruptedException {
-        long mendedNs = calls.nowNs();
+        long healedNs = calls.nowNs();
         Await.until(
-                () -> "a write is acknowledged although nothing is in its way any more",
+                () -> "a write is acknowledged after all faults were healed",
                 recoveryLimit(),
-                () -> calls.hasAcknowledgedSince(mendedNs));
+                () -> calls.hasAcknowledgedSince(healedNs));
     }
 }

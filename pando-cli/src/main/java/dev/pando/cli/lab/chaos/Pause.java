@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
-/** SIGSTOP for some members: they do nothing, and notice nothing of it. */
+/** Fault: freezes some members with SIGSTOP, which they cannot detect. */
 final class Pause implements Fault {
     private final Victims victims;
 
@@ -19,12 +19,12 @@ final class Pause implements Fault {
     }
 
     @Override
-    public Harm inflict() throws IOException, InterruptedException {
+    public Injection inject() throws IOException, InterruptedException {
         List<MemberProcess> paused = List.copyOf(victims.some());
         for (MemberProcess member : paused) {
             member.pause();
         }
-        return new Harm("paused " + Names.of(paused), Set.copyOf(paused), () -> proceed(paused));
+        return new Injection("paused " + Names.of(paused), Set.copyOf(paused), () -> proceed(paused));
     }
 
     private static void proceed(List<MemberProcess> paused) throws IOException, InterruptedException {

@@ -10,25 +10,25 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a run can do of what was asked for, and why not the rest. */
+/** Determines which of the requested faults this run supports, and why the others are skipped. */
 final class SupportedFaults {
     private final Cluster cluster;
-    private final FaultEnvironment surroundings;
+    private final FaultEnvironment faultEnvironment;
     private final Victims victims;
     private final Random random;
     private final Duration electionTimeout;
     private final List<Fault> faults = new ArrayList<>();
-    private final List<String> leftOut = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
 
-    /** @param electionTimeout of the members */
+    /** @param electionTimeout the members' election timeout */
     SupportedFaults(
             Set<FaultKind> wanted,
             Cluster cluster,
-            FaultEnvironment surroundings,
+            FaultEnvironment faultEnvironment,
             Random random,
             Duration electionTimeout) {
         this.cluster = cluster;
-        this.surroundings = surroundings;
+        this.faultEnvironment = faultEnvironment;
         this.victims = new Victims(cluster, random);
         this.random = random;
         this.electionTimeout = electionTimeout;
@@ -39,61 +39,61 @@ final class SupportedFaults {
         return List.copyOf(faults);
     }
 
-    /** Each with its reason, for people. */
-    List<String> leftOut() {
-        return List.copyOf(leftOut);
+    /** The skipped faults, each with its reason. */
+    List<String> skipped() {
+        return List.copyOf(skipped);
     }
 
     private void add(FaultKind kind) {
-        Network network = surroundings.network();
+        Network network = faultEnvironment.network();
         switch (kind) {
             case KILL -> faults.add(new Kill(cluster, victims, random));
             case PAUSE -> faults.add(new Pause(victims));
             case RESTART -> faults.add(new RollingRestart(cluster));
-            case MEMBERSHIP -> faults.add(new MembershipChurn(cluster, surroundings, victims));
-            case REPLACE -> faults.add(new Replacement(cluster, surroundings, victims));
+            case MEMBERSHIP -> faults.add(new MembershipChurn(cluster, faultEnvironment, victims));
+            case REPLACE -> faults.add(new Replacement(cluster, faultEnvironment, victims));
             case PARTITION ->
                 add(
                         kind,
                         network.canCut() ? network : null,
                         through -> new Partition(through, victims, random),
-                        "with TLS a relay does not see who calls");
+                        "the relay cannot identify callers over TLS");
             case SLOW ->
                 add(
                         kind,
                         network.canSlow() ? network : null,
                         through -> new SlowNetwork(through, victims, random, electionTimeout),
-                        "this machine has no tc netem");
+                        "requires tc netem");
             case FULL_DISK ->
                 add(
                         kind,
-                        surroundings.disks(),
+                        faultEnvironment.disks(),
                         disks -> new FullDisk(disks, victims, electionTimeout.multipliedBy(10)),
-                        "only members in namespaces have disks of their own");
+                        "requires --network namespaces");
             case CLOCK_JUMP ->
                 add(
                         kind,
-                        surroundings.clocks(),
+                        faultEnvironment.clocks(),
                         clocks -> new ClockJump(clocks, victims, random),
-                        "it takes a C compiler, cc, and programs that load its libraries");
+                        "requires a C compiler (cc) and LD_PRELOAD support");
             case AUTHORITY ->
                 add(
                         kind,
-                        surroundings.certificates(),
+                        faultEnvironment.certificates(),
                         certificates -> new CaRotation(cluster, certificates),
-                        "there are no certificates without --tls");
+                        "requires --tls");
         }
     }
 
     private <T> void add(FaultKind kind, @Nullable T needed, Function<T, Fault> fault, String otherwise) {
         if (needed == null) {
-            leaveOut(kind, otherwise);
+            skip(kind, otherwise);
         } else {
             faults.add(fault.apply(needed));
         }
     }
 
-    private void leaveOut(FaultKind kind, String why) {
-        leftOut.add(kind.label() + " (" + why + ")");
+    private void skip(FaultKind kind, String why) {
+        skipped.add(kind.label() + " (" + why + ")");
     }
 }

@@ -17,28 +17,28 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * The story: a cluster is grown and appended to by all members' senders at once; half-way its leader is killed, then
- * resumed; one more member joins, the leader leaves; at the end every log is read back. For one thread.
+ * The default demo scenario. Starts a cluster and appends through all members concurrently. Halfway through, it kills
+ * and restarts the leader, adds a member and makes the leader leave. Finally it verifies every log. Not thread-safe.
  */
 final class Demo {
-    private static final Duration STALL = Duration.ofSeconds(60);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
     private static final int SMALLEST_THAT_FAILS_OVER = 3;
 
     private final Input input;
     private final Settings settings;
     private final Cluster cluster;
     private final CliContext environment;
-    private final ProgressLog narrator;
+    private final ProgressLog progressLog;
     private final long half;
     private final long beforeKill;
     private final long beforeLeave;
 
     /**
-     * How the demo goes.
+     * Settings of the default scenario.
      *
-     * @param members that the cluster is grown to
-     * @param killFor how long members are killed at random before the half is reached; zero for not at all
-     * @param seed of what is random
+     * @param members the initial cluster size
+     * @param killFor how long to kill random members before killing the leader; zero to skip this phase
+     * @param seed the random seed
      */
     record Settings(int members, Duration killFor, long seed) {}
 
@@ -47,28 +47,28 @@ final class Demo {
         this.settings = settings;
         this.cluster = cluster;
         this.environment = environment;
-        this.narrator = new ProgressLog(environment);
+        this.progressLog = new ProgressLog(environment);
         long lines = input.lines();
         half = (lines + 1) / 2;
         beforeKill = Math.max(half, lines * 8 / 10);
-        // A sender whose only member leaves has nobody to go on with.
+        // With one member, finish appending before it leaves: its sender knows no other member.
         beforeLeave = settings.members() == 1 ? lines : Math.min(lines, Math.max(beforeKill + 1, lines * 9 / 10));
     }
 
     Report run() throws IOException, InterruptedException {
-        narrator.say("growing a cluster of %,d, each member a process", settings.members());
+        progressLog.print("starting a %,d-member cluster, one process per member", settings.members());
         cluster.grow(settings.members());
-        cluster.members().forEach(member -> narrator.say("  %s", member));
-        narrator.say("appending %,d lines (%,d bytes) through all members at once", input.lines(), input.bytes());
+        cluster.members().forEach(member -> progressLog.print("  %s", member));
+        progressLog.print("appending %,d lines (%,d bytes) through all members concurrently", input.lines(), input.bytes());
         Gate gate = new Gate(settings.killFor().isZero() ? beforeKill : 0);
         try (Progress progress = Progress.of(environment, "append", Math.max(1, input.lines()), " lines", 1);
                 Senders senders = new Senders(input, clients(), gate, progress::stepTo)) {
             Events events = appendThroughEvents(senders, gate);
             progress.end();
-            narrator.say(
-                    "all lines are acknowledged; reading %,d logs back",
+            progressLog.print(
+                    "all lines acknowledged; reading back %,d logs to verify them",
                     cluster.members().size());
-            Verification.Findings findings = new ReadBack(cluster, environment, STALL).verify(input, senders);
+            Verification.Findings findings = new ReadBack(cluster, environment, STALL_TIMEOUT).verify(input, senders);
             return new Report(
                     input.lines(),
                     findings.difference(),
@@ -77,7 +77,7 @@ final class Demo {
                     events.join(),
                     events.leave(),
                     events.appendsPerSecond(),
-                    narrator.sinceStart(),
+                    progressLog.sinceStart(),
                     null);
         }
     }
@@ -90,44 +90,44 @@ final class Demo {
         return clients;
     }
 
-    /** Returns when all lines are acknowledged. */
+    /** Kills, adds and removes members while the senders append. Returns when all lines are acknowledged. */
     private Events appendThroughEvents(Senders senders, Gate gate) throws IOException, InterruptedException {
         Acknowledgements acknowledgements = senders.acknowledgements();
         long sendingNs = System.nanoTime();
         senders.start();
         killAtRandom(gate);
-        acknowledgements.awaitCount(half, STALL);
+        acknowledgements.awaitCount(half, STALL_TIMEOUT);
         double undisturbedSeconds = (System.nanoTime() - sendingNs) / 1e9;
         long appendsPerSecond = Math.round(acknowledgements.count() / undisturbedSeconds);
 
         Duration failover = killLeader(senders, gate);
         Duration join = join();
         if (beforeLeave == input.lines()) {
-            acknowledgements.awaitCount(input.lines(), STALL);
+            acknowledgements.awaitCount(input.lines(), STALL_TIMEOUT);
         }
         Duration leave = letLeaderLeave();
         gate.openTo(input.lines());
-        acknowledgements.awaitCount(input.lines(), STALL);
+        acknowledgements.awaitCount(input.lines(), STALL_TIMEOUT);
         return new Events(failover, join, leave, appendsPerSecond);
     }
 
-    /** What was measured while lines were appended; see {@link Report}. */
+    /** Measurements taken while appending; see {@link Report}. */
     private record Events(Duration failover, Duration join, Duration leave, long appendsPerSecond) {}
 
     private void killAtRandom(Gate gate) throws IOException, InterruptedException {
         if (settings.killFor().isZero()) {
             return;
         }
-        narrator.say("killing members at random for %,d s", settings.killFor().toSeconds());
+        progressLog.print("killing members at random for %,d s", settings.killFor().toSeconds());
         RandomKills kills = new RandomKills(
                 cluster, new Random(settings.seed()), elapsed -> gate.openTo((long) (elapsed * beforeKill)));
-        narrator.say("%,d times a member was killed and resumed", kills.run(settings.killFor()));
+        progressLog.print("killed and restarted a member %,d times", kills.run(settings.killFor()));
     }
 
     /**
-     * Kills the leader and has it resumed. What is measured begins before the signal is sent, and ends with the
-     * acknowledgement of something that was submitted when the process was gone. Where no line is left for that, it
-     * ends with the first entry of a later term, which is the new leader's own.
+     * Kills and restarts the leader, and returns the failover time. The measurement starts before the signal is sent
+     * and ends when an append submitted after the process died is acknowledged. If no line is left to append, it ends
+     * with the first entry of a later term, which the new leader appends itself.
      */
     private Duration killLeader(Senders senders, Gate gate) throws IOException, InterruptedException {
         Cluster.Leader leader = cluster.leader();
@@ -141,13 +141,13 @@ final class Demo {
             cluster.resume(member);
         }
         long answeredNs = half < input.lines()
-                ? senders.acknowledgements().awaitFirstSinceMark(STALL)
+                ? senders.acknowledgements().awaitFirstSinceMark(STALL_TIMEOUT)
                 : firstEntryAfter(leader.term());
         Duration failover = Duration.ofNanos(answeredNs - killedNs);
-        narrator.say("killed the leader, %s, with SIGKILL: work went on %,d ms later", member, failover.toMillis());
+        progressLog.print("killed the leader, %s, with SIGKILL: appends resumed after %,d ms", member, failover.toMillis());
         if (failsOver) {
             cluster.resume(member);
-            narrator.say("resumed it");
+            progressLog.print("restarted the killed member");
         }
         return failover;
     }
@@ -159,12 +159,12 @@ final class Demo {
                 .toList();
         try (PandoClient client = cluster.connect(running);
                 Listener entries = client.tail(1, true)) {
-            Optional<Entry> entry = entries.poll(STALL);
+            Optional<Entry> entry = entries.poll(STALL_TIMEOUT);
             while (entry.isPresent() && entry.get().term() <= term) {
-                entry = entries.poll(STALL);
+                entry = entries.poll(STALL_TIMEOUT);
             }
             if (entry.isEmpty()) {
-                throw new CommandException("no leader has committed anything for " + STALL.toSeconds() + " s");
+                throw new CommandException("no new leader committed an entry within " + STALL_TIMEOUT.toSeconds() + " s");
             }
             return System.nanoTime();
         }
@@ -174,15 +174,15 @@ final class Demo {
         long joiningNs = System.nanoTime();
         MemberProcess joined = cluster.join();
         Duration took = Duration.ofNanos(System.nanoTime() - joiningNs);
-        narrator.say("%s joined within %,d ms, its start included", joined, took.toMillis());
+        progressLog.print("%s joined in %,d ms, including process startup", joined, took.toMillis());
         return took;
     }
 
-    /** The hardest to let go: it has to commit its own removal, and hand leadership over. */
+    /** Removes the leader, the hardest case: it must commit its own removal and transfer leadership. */
     private Duration letLeaderLeave() throws InterruptedException {
         MemberProcess leader = cluster.leader().member();
         Duration took = cluster.leave(leader);
-        narrator.say("the leader, %s, left within %,d ms", leader, took.toMillis());
+        progressLog.print("the leader, %s, left in %,d ms", leader, took.toMillis());
         return took;
     }
 }

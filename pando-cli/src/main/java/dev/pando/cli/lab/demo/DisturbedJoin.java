@@ -15,64 +15,64 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** A second member joins the seed, and one of the two is killed meanwhile, unless that is planned for later. */
+/** Joins a second member to the seed member, and kills one of the two if the kill is planned for the join. */
 final class DisturbedJoin {
-    private final ScenarioDriver operator;
+    private final ScenarioDriver driver;
     private final Cluster cluster;
     private final MemberProcess seed;
     private final PlannedKill kill;
 
-    DisturbedJoin(ScenarioDriver operator, MemberProcess seed, PlannedKill kill) {
-        this.operator = operator;
-        this.cluster = operator.cluster();
+    DisturbedJoin(ScenarioDriver driver, MemberProcess seed, PlannedKill kill) {
+        this.driver = driver;
+        this.cluster = driver.cluster();
         this.seed = seed;
         this.kill = kill;
     }
 
-    /** Who has joined in the end. */
+    /** Runs the join and returns the member that finally joined. */
     MemberProcess run() throws IOException, InterruptedException {
         long startNs = System.nanoTime();
-        MemberProcess joiner = cluster.beginToJoin();
+        MemberProcess joiner = cluster.startJoin();
         if (!kill.step().isOfJoin()) {
-            joiner.awaitUp(operator.limit());
-        } else if (kill.givesUpJoin()) {
-            joiner = giveUp(joiner);
+            joiner.awaitUp(driver.limit());
+        } else if (kill.abandonsJoin()) {
+            joiner = abandonJoin(joiner);
         } else {
             disturb(joiner);
         }
-        operator.tally().joined(Duration.ofNanos(System.nanoTime() - startNs));
+        driver.stats().joined(Duration.ofNanos(System.nanoTime() - startNs));
         return joiner;
     }
 
     private void disturb(MemberProcess joiner) throws IOException, InterruptedException {
         awaitKill(joiner);
         if (kill.isOfSeed()) {
-            operator.kill(seed);
-            operator.resume(seed);
+            driver.kill(seed);
+            driver.resume(seed);
         } else {
-            operator.kill(joiner);
-            cluster.goOnJoining(joiner);
+            driver.kill(joiner);
+            cluster.continueJoin(joiner);
         }
-        operator.awaitService();
-        joiner.awaitUp(operator.limit());
+        driver.awaitService();
+        joiner.awaitUp(driver.limit());
     }
 
-    /** The joiner doesn't come back; another one joins. */
-    private MemberProcess giveUp(MemberProcess joiner) throws IOException, InterruptedException {
+    /** Kills the joiner, abandons its join and adds another member instead. */
+    private MemberProcess abandonJoin(MemberProcess joiner) throws IOException, InterruptedException {
         awaitKill(joiner);
-        operator.kill(joiner);
-        removeIfLetIn(joiner);
+        driver.kill(joiner);
+        removeIfAdded(joiner);
         cluster.forget(joiner);
-        MemberProcess other = cluster.beginToJoin();
-        operator.awaitService();
-        other.awaitUp(operator.limit());
-        removeIfLetIn(joiner); // its request may have been under way when it was killed
+        MemberProcess other = cluster.startJoin();
+        driver.awaitService();
+        other.awaitUp(driver.limit());
+        removeIfAdded(joiner); // its join request may have been in flight when it was killed
         joiner.deleteData();
-        operator.tally().undone();
+        driver.stats().undone();
         return other;
     }
 
-    /** Waits for the moment to kill somebody. */
+    /** Waits until the planned time of the kill. */
     private void awaitKill(MemberProcess joiner) throws InterruptedException {
         awaitStep(joiner);
         Thread.sleep(kill.delayMs());
@@ -80,37 +80,40 @@ final class DisturbedJoin {
 
     private void awaitStep(MemberProcess joiner) throws InterruptedException {
         switch (kill.step()) {
-            case LET_IN, VOTER -> {
+            case ADDED, VOTER -> {
                 try (PandoClient client = cluster.connect(List.of(seed.address()))) {
                     Await.until(
-                            () -> "%s: %s, by %s".formatted(kill.step(), joiner, seed),
-                            operator.limit(),
+                            () -> "%s (joiner: %s, seed: %s)".formatted(kill.step(), joiner, seed),
+                            driver.limit(),
                             () -> isThere(joiner, client));
                 }
             }
-            case JOINED -> joiner.awaitUp(operator.limit());
+            case JOINED -> joiner.awaitUp(driver.limit());
             default -> {
-                // begun already
+                // the process is already launched
             }
         }
     }
 
     private boolean isThere(MemberProcess joiner, PandoClient client) {
         if (!joiner.isRunning()) {
-            throw joiner.failure("ended while it joined");
+            throw joiner.failure("exited while joining");
         }
         return find(joiner, client)
-                .filter(member -> kill.step() == PlannedKill.Step.LET_IN || ScenarioDriver.isVoter(member))
+                .filter(member -> kill.step() == PlannedKill.Step.ADDED || ScenarioDriver.isVoter(member))
                 .isPresent();
     }
 
-    /** Its data stays until that is done: it may have become a voter, and then it has to come back first. */
-    private void removeIfLetIn(MemberProcess joiner) throws IOException, InterruptedException {
+    /**
+     * Removes the joiner if it was added. Its data must be kept until then: if it became a voter, it has to be
+     * restarted before the removal can commit.
+     */
+    private void removeIfAdded(MemberProcess joiner) throws IOException, InterruptedException {
         try (PandoClient client = cluster.connect(List.of(seed.address()))) {
             Optional<MemberStatus> found = find(joiner, client);
             if (found.isPresent()) {
                 remove(joiner, client, client.removeAsync(found.get().id()));
-                operator.narrator().say("%s, which had been let in, is removed", joiner);
+                driver.progressLog().print("removed %s, which had already been added to the cluster", joiner);
             }
         }
     }
@@ -118,16 +121,16 @@ final class DisturbedJoin {
     private void remove(MemberProcess joiner, PandoClient client, CompletableFuture<Void> removal)
             throws IOException, InterruptedException {
         Await.until(
-                () -> joiner + ", which was killed while it joined, is removed or a voter",
-                operator.limit(),
+                () -> joiner + ", which was killed while joining, is removed or becomes a voter",
+                driver.limit(),
                 () -> removal.isDone()
                         || find(joiner, client).filter(ScenarioDriver::isVoter).isPresent());
         if (!removal.isDone()) {
-            // Of two voters neither decides anything alone.
-            cluster.goOnJoining(joiner);
-            Await.until(() -> joiner + ", a voter, is removed", operator.limit(), removal::isDone);
-            if (joiner.awaitExit(operator.limit()) < 0) {
-                throw joiner.failure("was removed, and did not end");
+            // With two voters, neither can commit alone.
+            cluster.continueJoin(joiner);
+            Await.until(() -> joiner + ", a voter, is removed", driver.limit(), removal::isDone);
+            if (joiner.awaitExit(driver.limit()) < 0) {
+                throw joiner.failure("was removed but did not exit");
             }
         }
         try {
@@ -135,11 +138,11 @@ final class DisturbedJoin {
         } catch (CompletionException e) {
             ErrorReport failure = ErrorReport.of(e);
             throw new CommandException(
-                    failure.exitCode(), "%s was not removed: %s".formatted(joiner, failure.message()), e);
+                    failure.exitCode(), "could not remove %s: %s".formatted(joiner, failure.message()), e);
         }
     }
 
-    /** The joiner in the roster; by its address, since nobody has said yet which id it has. */
+    /** Finds the joiner in the membership by its address, because it has not reported its id yet. */
     private static Optional<MemberStatus> find(MemberProcess joiner, PandoClient client) {
         try {
             return client.status().members().stream()

@@ -17,21 +17,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** One of two members leaves, and one of the two is killed meanwhile and resumed. */
+/** Makes one of two members leave, and kills and restarts one of the two during the leave. */
 final class DisturbedLeave {
-    /** Longer than a client tries. */
+    /** Longer than a client keeps retrying. */
     private static final Duration LEAVE_LIMIT = Duration.ofSeconds(100);
 
-    private final ScenarioDriver operator;
+    private final ScenarioDriver driver;
     private final Cluster cluster;
     private final MemberProcess leaver;
     private final MemberProcess stayer;
     private final MemberProcess victim;
     private final PlannedKill kill;
 
-    DisturbedLeave(ScenarioDriver operator, MemberProcess seed, MemberProcess joiner, PlannedKill kill) {
-        this.operator = operator;
-        this.cluster = operator.cluster();
+    DisturbedLeave(ScenarioDriver driver, MemberProcess seed, MemberProcess joiner, PlannedKill kill) {
+        this.driver = driver;
+        this.cluster = driver.cluster();
         this.leaver = kill.seedLeaves() ? seed : joiner;
         this.stayer = kill.seedLeaves() ? joiner : seed;
         this.victim = kill.isOfSeed() ? seed : joiner;
@@ -44,18 +44,18 @@ final class DisturbedLeave {
                 PandoClient observer = cluster.connect(List.of(stayer.address()))) {
             CompletableFuture<Void> leaving = leave(client);
             disturb(leaving, client, observer);
-            if (kill.givesUpLeave()) {
-                leaveAfterAll(observer);
+            if (kill.abandonsLeave()) {
+                retryLeave(observer);
             } else {
                 Await.until(() -> leaver + " has left", LEAVE_LIMIT, leaving::isDone);
                 check(leaving);
             }
         }
-        operator.tally().left(Duration.ofNanos(System.nanoTime() - startNs));
+        driver.stats().left(Duration.ofNanos(System.nanoTime() - startNs));
         awaitEnd();
         cluster.forget(leaver);
         leaver.deleteData();
-        operator.awaitService();
+        driver.awaitService();
     }
 
     private static CompletableFuture<Void> leave(PandoClient client) {
@@ -70,19 +70,19 @@ final class DisturbedLeave {
             throws IOException, InterruptedException {
         if (kill.step() == PlannedKill.Step.REMOVED) {
             Await.until(
-                    () -> leaver + " is out of the roster",
-                    operator.limit(),
+                    () -> leaver + " is removed from the membership",
+                    driver.limit(),
                     () -> leaving.isDone() || !isThere(observer));
         }
         Thread.sleep(kill.delayMs());
-        operator.kill(victim);
-        if (kill.givesUpLeave()) {
+        driver.kill(victim);
+        if (kill.abandonsLeave()) {
             client.close();
         }
         if (victim == leaver) {
-            cluster.relaunch(leaver); // it may have left already, and then it ends at once
+            cluster.relaunch(leaver); // if it has already left, it exits immediately
         } else {
-            operator.resume(stayer);
+            driver.resume(stayer);
         }
     }
 
@@ -92,14 +92,14 @@ final class DisturbedLeave {
         } catch (CompletionException e) {
             ErrorReport failure = ErrorReport.of(e);
             throw new CommandException(
-                    failure.exitCode(), "%s did not leave: %s".formatted(leaver, failure.message()), e);
+                    failure.exitCode(), "%s failed to leave: %s".formatted(leaver, failure.message()), e);
         }
     }
 
-    /** Nobody asks it to leave any more. Whether it has left or not, it has in the end. */
-    private void leaveAfterAll(PandoClient observer) throws InterruptedException {
+    /** Finishes an abandoned leave: requests it again unless the first request took effect. */
+    private void retryLeave(PandoClient observer) throws InterruptedException {
         AtomicBoolean wasStillThere = new AtomicBoolean();
-        Await.until(() -> leaver + " has left after all", LEAVE_LIMIT, () -> {
+        Await.until(() -> leaver + " has left on a second attempt", LEAVE_LIMIT, () -> {
             if (!isThere(observer)) {
                 return true;
             }
@@ -107,17 +107,17 @@ final class DisturbedLeave {
                 client.leave();
                 wasStillThere.set(true);
             } catch (RaftException e) {
-                // it may be about to start, or to end; the roster tells
+                // The member may be starting or exiting. The next membership check decides.
             }
             return false;
         });
         if (wasStillThere.get()) {
-            operator.tally().undone();
+            driver.stats().undone();
         }
-        operator.narrator().say("%s %s", leaver, wasStillThere.get() ? "had not left, and left now" : "had left");
+        driver.progressLog().print("%s %s", leaver, wasStillThere.get() ? "left on a second attempt" : "had already left");
     }
 
-    /** Whether the leaver belongs to the cluster, or may yet. */
+    /** Whether the leaver is still a member, or its removal is not known to be committed. */
     private boolean isThere(PandoClient observer) {
         try {
             Status status = observer.status();
@@ -130,17 +130,17 @@ final class DisturbedLeave {
     }
 
     private void awaitEnd() throws InterruptedException {
-        int exitCode = leaver.awaitExit(operator.limit());
+        int exitCode = leaver.awaitExit(driver.limit());
         if (exitCode < 0) {
-            throw leaver.failure("left, and did not end");
+            throw leaver.failure("left but did not exit");
         }
-        if (exitCode != ExitCode.OK.code() && exitCode != ExitCode.REMOVED.code() && !wasToldByItsData()) {
-            throw leaver.failure("left, and ended with exit code " + exitCode);
+        if (exitCode != ExitCode.OK.code() && exitCode != ExitCode.REMOVED.code() && !wasRemovalPersisted()) {
+            throw leaver.failure("left but exited with code " + exitCode);
         }
     }
 
-    /** Killed after it had written down that it has left, it can't be resumed. */
-    private boolean wasToldByItsData() {
-        return leaver.lastWords().contains("was removed from its cluster, or left it");
+    /** Whether the restart was rejected because the member had persisted its removal before it was killed. */
+    private boolean wasRemovalPersisted() {
+        return leaver.lastErrorLine().contains("was removed from its cluster, or left it");
     }
 }

@@ -3,31 +3,34 @@ package dev.pando.cli.lab.demo;
 import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
 
-/** Each member in turn ends and is resumed when the others go on without it: killed, closed, killed, ... */
+/**
+ * The rolling-restart scenario: stops each member in turn, alternating between SIGKILL and graceful shutdown, and
+ * restarts it once the others are serving without it.
+ */
 final class RollingRestart implements Rounds {
-    private final ScenarioDriver operator;
+    private final ScenarioDriver driver;
     private boolean isKillNext = true;
 
-    RollingRestart(ScenarioDriver operator) {
-        this.operator = operator;
+    RollingRestart(ScenarioDriver driver) {
+        this.driver = driver;
     }
 
     @Override
     public void run(int number) throws IOException, InterruptedException {
-        for (MemberProcess member : operator.cluster().members()) {
+        for (MemberProcess member : driver.cluster().members()) {
             if (isKillNext) {
-                operator.kill(member);
-                operator.narrator().say("%s killed", member);
-                operator.awaitService();
+                driver.kill(member);
+                driver.progressLog().print("%s killed", member);
+                driver.awaitService();
             } else {
-                operator.close(member);
-                operator.narrator().say("%s closed", member);
+                driver.close(member);
+                driver.progressLog().print("%s shut down gracefully", member);
             }
             isKillNext = !isKillNext;
-            operator.awaitSenders();
-            operator.resume(member);
-            operator.awaitAllVoters();
+            driver.awaitSenders();
+            driver.resume(member);
+            driver.awaitAllVoters();
         }
-        operator.compareLogs();
+        driver.compareLogs();
     }
 }

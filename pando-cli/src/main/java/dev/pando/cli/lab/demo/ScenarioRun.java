@@ -15,47 +15,47 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A scenario: lines are appended at a steady rate by several senders at once, as long as it goes on; at the end the logs of
- * those who are members then are read back. For one thread.
+ * Runs a non-default scenario. Several senders append at a steady rate until the last round ends, then the logs of the
+ * remaining members are verified. Not thread-safe.
  */
 final class ScenarioRun {
     private static final int SENDERS = 3;
-    /** Enough to notice gaps of some milliseconds, and little enough to leave time for processes to start. */
+    /** High enough to detect gaps of a few milliseconds, and low enough to leave CPU for starting processes. */
     private static final int LINES_PER_SECOND = 500;
 
     private final Input input;
     private final Settings settings;
     private final Cluster cluster;
     private final CliContext environment;
-    private final ProgressLog narrator;
-    private final ScenarioStats tally = new ScenarioStats();
-    /** What goes on, for messages. */
+    private final ProgressLog progressLog;
+    private final ScenarioStats stats = new ScenarioStats();
+    /** The current stage, for error messages. */
     private String stage = "before its first round";
 
     /**
-     * How the scenario goes.
+     * Settings of a scenario run.
      *
-     * @param scenario which one
-     * @param members that there are at the most
-     * @param rounds how often it is done
-     * @param seed of what is random
-     * @param limit how long anything may take that comes about by itself
+     * @param scenario the scenario to run
+     * @param members the maximum cluster size
+     * @param rounds the number of rounds
+     * @param seed the random seed
+     * @param limit the timeout for each wait
      */
     record Settings(Scenario scenario, int members, int rounds, long seed, Duration limit) {}
 
-    /** @param input whose lines are appended, again and again */
+    /** @param input the lines to append, repeated as needed */
     ScenarioRun(Input input, Settings settings, Cluster cluster, CliContext environment) {
         this.input = input;
         this.settings = settings;
         this.cluster = cluster;
         this.environment = environment;
-        this.narrator = new ProgressLog(environment);
+        this.progressLog = new ProgressLog(environment);
     }
 
-    /** @throws CommandException if something did not come about; whatever it was, it is a finding */
+    /** @throws CommandException if any step fails; every failure counts as a failed run, whatever its cause */
     Report run() throws IOException, InterruptedException {
         try {
-            return runToItsEnd();
+            return runScenario();
         } catch (RuntimeException e) {
             String where = "%s with seed %d, %s: ".formatted(settings.scenario().label(), settings.seed(), stage);
             throw new CommandException(
@@ -63,23 +63,23 @@ final class ScenarioRun {
         }
     }
 
-    private Report runToItsEnd() throws IOException, InterruptedException {
-        narrator.say(
-                "%s, %,d rounds, seed %d; each member is a process",
+    private Report runScenario() throws IOException, InterruptedException {
+        progressLog.print(
+                "%s, %,d rounds, seed %d; one process per member",
                 settings.scenario().label(), settings.rounds(), settings.seed());
         cluster.grow(membersAtFirst());
-        narrator.say("appending %,d lines a second through %d clients at once", LINES_PER_SECOND, SENDERS);
-        RateLimiter pace = new RateLimiter(LINES_PER_SECOND, System::nanoTime);
-        try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(), pace, count -> {})) {
+        progressLog.print("appending %,d lines per second through %d concurrent clients", LINES_PER_SECOND, SENDERS);
+        RateLimiter rateLimiter = new RateLimiter(LINES_PER_SECOND, System::nanoTime);
+        try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(), rateLimiter, count -> {})) {
             senders.start();
             long sendingNs = System.nanoTime();
             runRounds(rounds(
-                    new ScenarioDriver(cluster, senders, environment.library(), tally, narrator, settings.limit())));
-            Input sent = input.repeated(pace.end());
+                    new ScenarioDriver(cluster, senders, environment.library(), stats, progressLog, settings.limit())));
+            Input sent = input.repeated(rateLimiter.end());
             senders.acknowledgements().awaitCount(sent.lines(), settings.limit());
             double seconds = (System.nanoTime() - sendingNs) / 1e9;
-            narrator.say(
-                    "all %,d lines are acknowledged; reading %,d logs back",
+            progressLog.print(
+                    "all %,d lines acknowledged; reading back %,d logs to verify them",
                     sent.lines(), cluster.members().size());
             Verification.Findings findings = new ReadBack(cluster, environment, settings.limit()).verify(sent, senders);
             return report(sent, findings, Math.round(sent.lines() / seconds), senders);
@@ -93,16 +93,16 @@ final class ScenarioRun {
         };
     }
 
-    private Rounds rounds(ScenarioDriver operator) {
+    private Rounds rounds(ScenarioDriver driver) {
         return switch (settings.scenario()) {
-            case GROW_SHRINK -> new GrowShrink(operator, settings.members());
-            case ROLLING_RESTART -> new RollingRestart(operator);
-            case REPLACE -> new Replacements(operator);
+            case GROW_SHRINK -> new GrowShrink(driver, settings.members());
+            case ROLLING_RESTART -> new RollingRestart(driver);
+            case REPLACE -> new Replacements(driver);
             case ONE_TWO_ONE -> {
                 Random random = new Random(settings.seed());
-                yield new OneTwoOne(operator, () -> PlannedKill.draw(random));
+                yield new OneTwoOne(driver, () -> PlannedKill.random(random));
             }
-            case DEFAULT -> throw new IllegalArgumentException("The demo's own story has no rounds.");
+            case DEFAULT -> throw new IllegalArgumentException("The default scenario has no rounds.");
         };
     }
 
@@ -120,7 +120,7 @@ final class ScenarioRun {
             for (int number = 1; number <= settings.rounds(); number++) {
                 stage = "round " + number;
                 rounds.run(number);
-                narrator.say("round %,d of %,d is over", number, settings.rounds());
+                progressLog.print("round %,d of %,d finished", number, settings.rounds());
                 progress.step();
             }
         }
@@ -128,7 +128,7 @@ final class ScenarioRun {
     }
 
     private Report report(Input sent, Verification.Findings findings, long appendsPerSecond, Senders senders) {
-        ScenarioFigures figures = tally.figures(
+        ScenarioMetrics metrics = stats.metrics(
                 settings.scenario().label(),
                 settings.rounds(),
                 settings.seed(),
@@ -137,11 +137,11 @@ final class ScenarioRun {
                 sent.lines(),
                 findings.difference(),
                 findings.identical(),
-                figures.failovers().median(),
-                figures.joins().median(),
-                figures.leaves().median(),
+                metrics.failovers().median(),
+                metrics.joins().median(),
+                metrics.leaves().median(),
                 appendsPerSecond,
-                narrator.sinceStart(),
-                figures);
+                progressLog.sinceStart(),
+                metrics);
     }
 }

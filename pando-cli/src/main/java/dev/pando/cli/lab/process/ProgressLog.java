@@ -5,7 +5,7 @@ import dev.pando.cli.support.CliContext;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Tells whoever watches a command what goes on, with the time since its start. */
+/** Prints a command's progress messages, each prefixed with the elapsed time. */
 public final class ProgressLog {
     private final CliContext environment;
     private final long startNs = System.nanoTime();
@@ -18,7 +18,7 @@ public final class ProgressLog {
         return Duration.ofNanos(System.nanoTime() - startNs);
     }
 
-    public void say(String format, Object... values) {
+    public void print(String format, Object... values) {
         String text = String.format(Locale.ROOT, format, values);
         String line = String.format(Locale.ROOT, "%6.1f s  %s", sinceStart().toMillis() / 1000.0, text);
         Progress.println(environment, line);

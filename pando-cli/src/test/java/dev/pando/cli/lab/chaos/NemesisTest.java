@@ -45,7 +45,7 @@ final class NemesisTest {
 
             assertThatThrownBy(() -> nemesis(cluster, member::kill).run(soon(), part -> {}))
                     .isInstanceOf(CommandException.class)
-                    .hasMessageContaining("has ended, and nobody had it end");
+                    .hasMessageContaining("exited unexpectedly");
         }
     }
 
@@ -77,9 +77,9 @@ final class NemesisTest {
             }
 
             @Override
-            public Harm inflict() throws InterruptedException {
+            public Injection inject() throws InterruptedException {
                 action.run();
-                return Harm.past("did something");
+                return Injection.past("did something");
             }
         };
         return new Nemesis(

@@ -24,10 +24,10 @@ final class ReportTest {
                         repeated        0
                         out of order    0
                         logs identical  yes
-                        fail-over       1,234 ms
+                        failover        1,234 ms
                         join            800 ms
                         leave           90 ms
-                        appends         43,210 a second
+                        appends         43,210 per second
                         took            8.8 s
                         result          ok
                         """);
@@ -47,39 +47,39 @@ final class ReportTest {
     @Test
     void itIsInTheTableTooBeforeTheResult() {
         assertThat(scenarioReport().text()).isEqualTo("""
-                        entries            1,234
-                        missing            0
-                        invented           0
-                        repeated           0
-                        out of order       0
-                        logs identical     yes
-                        fail-over          300 ms
-                        join               2,500 ms
-                        leave              -
-                        appends            500 a second
-                        scenario           one-two-one
-                        rounds             50
-                        seed               7
-                        kills              2
-                        closes             1
-                        joins              1
-                        leaves             0
-                        undone             1
-                        longest fail-over  1,700 ms
-                        longest join       2,500 ms
-                        longest leave      -
-                        longest gap        1,650 ms
-                        took               8.8 s
-                        result             ok
+                        entries           1,234
+                        missing           0
+                        invented          0
+                        repeated          0
+                        out of order      0
+                        logs identical    yes
+                        failover          300 ms
+                        join              2,500 ms
+                        leave             -
+                        appends           500 per second
+                        scenario          one-two-one
+                        rounds            50
+                        seed              7
+                        kills             2
+                        closes            1
+                        joins             1
+                        leaves            0
+                        undone            1
+                        longest failover  1,700 ms
+                        longest join      2,500 ms
+                        longest leave     -
+                        longest gap       1,650 ms
+                        took              8.8 s
+                        result            ok
                         """);
     }
 
     @Test
     void whatIsWrongIsSaidInASentence() {
-        assertThat(report(new Difference(1, 2, 3, 4000), false).trouble())
+        assertThat(report(new Difference(1, 2, 3, 4000), false).failureSummary())
                 .isEqualTo("1 entries are missing, 4,000 out of order, 3 repeated, 2 were never sent; the members' logs"
                         + " differ from each other");
-        assertThat(report(new Difference(1, 0, 0, 0), true).trouble()).endsWith("; the members' logs are alike");
+        assertThat(report(new Difference(1, 0, 0, 0), true).failureSummary()).endsWith("; the members' logs are identical");
     }
 
     @Test
@@ -108,24 +108,24 @@ final class ReportTest {
     }
 
     private static Report scenarioReport() {
-        ScenarioStats tally = new ScenarioStats();
-        tally.killed();
-        tally.killed();
-        tally.closed();
-        tally.failedOver(Duration.ofMillis(1700));
-        tally.failedOver(Duration.ofMillis(300));
-        tally.joined(Duration.ofMillis(2500));
-        tally.undone();
-        ScenarioFigures figures = tally.figures("one-two-one", 50, 7, Duration.ofMillis(1650));
+        ScenarioStats stats = new ScenarioStats();
+        stats.killed();
+        stats.killed();
+        stats.closed();
+        stats.failedOver(Duration.ofMillis(1700));
+        stats.failedOver(Duration.ofMillis(300));
+        stats.joined(Duration.ofMillis(2500));
+        stats.undone();
+        ScenarioMetrics metrics = stats.metrics("one-two-one", 50, 7, Duration.ofMillis(1650));
         return new Report(
                 1_234,
                 Difference.NONE,
                 true,
-                figures.failovers().median(),
-                figures.joins().median(),
-                figures.leaves().median(),
+                metrics.failovers().median(),
+                metrics.joins().median(),
+                metrics.leaves().median(),
                 500,
                 Duration.ofMillis(8765),
-                figures);
+                metrics);
     }
 }
