@@ -12,6 +12,6 @@
   <artifactId>pando-core</artifactId>
 
   <name>Pando core</name>
-  <description>The rules of Raft: a deterministic state machine without threads, clocks, files or sockets.</description>
+  <description>The Raft core: a deterministic state machine without threads, clocks, files or sockets.</description>
 
 </project>

@@ -12,7 +12,7 @@
   <artifactId>pando-transport</artifactId>
 
   <name>Pando transport</name>
-  <description>The wire: frames, codec, handshake and TCP.</description>
+  <description>Networking for Pando: the wire format, the handshake, and TCP with optional TLS.</description>
 
   <dependencies>
     <dependency>
@@ -37,7 +37,7 @@
 
   <build>
     <plugins>
-      <!-- The simulated network: a test's here, part of pando-testkit there (docs/decisions/0008). -->
+      <!-- The simulated network is test code here and is shipped as part of pando-testkit. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -70,7 +70,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- The tests are full of strangers, each of them worth a line to somebody who runs a member. -->
+            <!-- The tests open many invalid connections, each of which would be logged. -->
             <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>
           </systemPropertyVariables>
           <properties>

@@ -1,4 +1,4 @@
-/** The rules of Raft: a deterministic state machine without threads, clocks, files or sockets. */
+/** The Raft core: a deterministic state machine without threads, clocks, files or sockets. */
 module dev.pando.core {
     requires static transitive org.jspecify;
 

@@ -1,4 +1,4 @@
-/** The wire: packets, frames, handshake, and the transport that carries them. */
+/** Networking: packets, frames, the handshake, and the transport that carries them. */
 @SuppressWarnings("module") // the testkit is built later
 module dev.pando.transport {
     requires static transitive org.jspecify;

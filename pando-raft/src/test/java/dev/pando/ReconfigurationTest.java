@@ -137,8 +137,8 @@ final class ReconfigurationTest {
 
         assertThatThrownBy(() -> seed.reconfigure(promotion.ifCurrentIs(before)))
                 .isInstanceOf(StaleRosterException.class)
-                .hasMessage("The membership was not changed: The current configuration is at "
-                        + seed.roster().index() + ", not at " + before + ".");
+                .hasMessage("The membership was not changed: The current configuration is at index "
+                        + seed.roster().index() + ", but the change was based on index " + before + ".");
         assertThat(seed.roster().voters()).isEqualTo(peers(seed));
 
         long now = seed.roster().index();
@@ -181,7 +181,7 @@ final class ReconfigurationTest {
         assertThatThrownBy(() -> Raft.options().dataDir(dir.resolve("other")).join(address, via()))
                 .isInstanceOf(JoinException.class)
                 .hasMessageContaining("belongs to member " + id(lost).brief())
-                .hasMessageContaining("say that this one replaces it");
+                .hasMessageContaining("join as its replacement");
         Member replacement =
                 Raft.options().dataDir(dir.resolve("newer")).replaces(id(lost)).join(address, via());
         members.set(2, replacement);

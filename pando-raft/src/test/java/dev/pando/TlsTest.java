@@ -92,7 +92,7 @@ final class TlsTest {
         TlsOptions old = OLD.client().in(dir, "late", OLD, NEXT);
         assertThatExceptionOfType(NoLeaderException.class)
                 .isThrownBy(() -> PandoClient.connect(addresses(), LIMIT, old))
-                .withMessageContaining("it refused this end's certificate");
+                .withMessageContaining("the peer rejected this side's certificate");
     }
 
     private List<String> addresses() {
@@ -139,7 +139,7 @@ final class TlsTest {
                 .tls(OLD.issue("IP:127.0.0.1").in(dir, "thief", OLD));
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> thief.join("127.0.0.1:0", via))
-                .withMessageContaining("its certificate is a client's");
+                .withMessageContaining("the peer presented a client certificate");
         assertThat(members.get(0).roster().voters()).hasSize(1);
     }
 
@@ -147,7 +147,7 @@ final class TlsTest {
     void withoutTlsAMemberSaysWhichOptionsItNeedsToListenElsewhere() {
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> Raft.options().dataDir(dir.resolve("open")).start("0.0.0.0:0"))
-                .withMessageContaining("tls() (--tls-cert, --tls-key, --tls-ca)")
+                .withMessageContaining("--tls-cert, --tls-key and --tls-ca, or tls() in Java")
                 .withMessageContaining("insecure() (--insecure)");
         assertThat(dir.resolve("open")).doesNotExist();
     }
@@ -158,7 +158,7 @@ final class TlsTest {
         members.add(options.advertise("localhost:1").start("0.0.0.0:0"));
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> options.advertise("elsewhere.example:1").start("0.0.0.0:0"))
-                .withMessageContaining("its certificate is not for elsewhere.example but for ");
+                .withMessageContaining("the peer's certificate is not for elsewhere.example but for ");
     }
 
     @Test

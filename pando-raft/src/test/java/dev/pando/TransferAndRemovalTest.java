@@ -115,7 +115,8 @@ final class TransferAndRemovalTest {
                             before.status().leader().map(id -> target.self().id()));
             assertThatThrownBy(() -> client.transferLeadership(new MemberId(1, 2)))
                     .isInstanceOf(NotDoneException.class)
-                    .hasMessageStartingWith("Leadership was not handed over: There is no other voter ");
+                    .hasMessageStartingWith("Leadership was not handed over: The transfer target must be a voter other than the "
+                            + "leader, but was ");
         }
     }
 
@@ -154,7 +155,7 @@ final class TransferAndRemovalTest {
             assertThatThrownBy(() -> client.remove(last))
                     .isInstanceOf(NotDoneException.class)
                     .hasMessage("Member " + last.brief()
-                            + " was not removed: The last voter can't be removed, and no replica be made of it.");
+                            + " was not removed: The last voter can't be removed or demoted to a replica.");
         }
     }
 

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a leader has heard from within an election timeout, and what stands against configurations for that: a voter that
- * is not there can cost the quorum.
+ * Tracks which followers have responded to the leader within an election timeout, and rejects configurations that
+ * depend on unresponsive ones: an absent voter can cost the cluster its quorum.
  */
 final class Answering {
     private final MemberState state;
@@ -21,18 +21,18 @@ final class Answering {
         this.state = state;
     }
 
-    /** §4.2.1: whether this follower, that has no vote, could have one: it answers, and has the configuration. */
+    /** Returns whether a non-voter may be promoted: it responds and has the current configuration (§4.2.1). */
     boolean mayBeVoter(Progress follower) {
         return answers(follower)
                 && follower.matchIndex >= state.configurationAt().index();
     }
 
-    /** Whether it was heard from in this term, and lately. */
+    /** Returns whether the follower has responded recently in this term and has not lost acknowledged entries. */
     boolean answers(Progress follower) {
         return follower.hasAnswered && !follower.isSilent(state.options) && !follower.isLacking;
     }
 
-    /** What stands against {@code next} for the voters that it adds to those of the configuration in effect. */
+    /** Returns why one of the voters that {@code next} adds cannot be promoted yet, or null if all of them can. */
     @Nullable Obstacle newVoters(LeaderState leader, Configuration next) {
         for (Server voter : next.voters()) {
             Progress progress = leader.followers.get(voter.id());
@@ -41,8 +41,8 @@ final class Answering {
                 return progress != null && progress.isSilent(state.options)
                         ? new Obstacle(
                                 Reason.WOULD_LOSE_QUORUM,
-                                "A new voter has to answer first, and " + named(List.of(voter))
-                                        + " does not: see that it runs, or remove it.")
+                                "A member must be reachable to become a voter, but " + named(List.of(voter))
+                                        + " is not responding. Start it or remove it.")
                         : new Obstacle(Reason.NOT_READY, "Member " + voter.id().brief() + " has not caught up yet.");
             }
         }
@@ -50,8 +50,8 @@ final class Answering {
     }
 
     /**
-     * What stands against {@code next} if it has other voters: those who answer may be no quorum of it, or of either half
-     * of it where it is joint (§4.3). A leader that was elected just now may not know yet.
+     * If {@code next} changes the voters, checks that the responsive members form a quorum of it (of both halves if it
+     * is joint, §4.3). A newly elected leader may not know yet. Returns null if the check passes.
      */
     @Nullable Obstacle quorum(LeaderState leader, Configuration next) {
         Predicate<MemberId> isHeard = id -> is(leader, id, this::answers);
@@ -64,15 +64,16 @@ final class Answering {
                 .sorted()
                 .toList();
         if (Quorum.isQuorum(next, id -> is(leader, id, progress -> !progress.isSilent(state.options)))) {
-            return new Obstacle(Reason.NOT_READY, "The leader has yet to hear from " + named(unheard) + ".");
+            return new Obstacle(Reason.NOT_READY, "The leader has not yet received a response from " + named(unheard) + ".");
         }
         return new Obstacle(
                 Reason.WOULD_LOSE_QUORUM,
-                "Too few voters would be left that answer: not " + named(unheard)
-                        + ". See that enough of them run, remove those first that never will, or force the change.");
+                "The change would leave too few responsive voters for a quorum. Not responding: " + named(unheard)
+                        + ". Start enough of them, first remove those that are permanently lost, or force "
+                                + "the change.");
     }
 
-    /** The leader itself is always there. */
+    /** Tests a member's progress. The leader itself always passes. */
     private boolean is(LeaderState leader, MemberId member, Predicate<Progress> what) {
         Progress progress = leader.followers.get(member);
         return member.equals(state.self) || (progress != null && what.test(progress));

@@ -8,7 +8,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 
-/** How a leader appends to its own log (§3.5). It never changes or drops an entry of its own (§3.2). */
+/** Appends entries to the leader's own log (§3.5). A leader never overwrites or deletes its entries (§3.2). */
 final class Appending {
     private final MemberState state;
 
@@ -16,12 +16,12 @@ final class Appending {
         this.state = state;
     }
 
-    /** Takes what callers propose, or refuses it as a whole. */
+    /** Appends all entries of a proposal, or rejects all of them. */
     void propose(Event.Propose event) {
         long requestId = event.requestId();
         LeaderState leader = state.leading();
         if (leader == null) {
-            state.outbox.refuse(state, requestId, Reason.NOT_LEADER, "This member does not lead.");
+            state.outbox.refuse(state, requestId, Reason.NOT_LEADER, "This member is not the leader.");
             return;
         }
         Proposal proposal = event.proposal();
@@ -35,12 +35,12 @@ final class Appending {
             return;
         }
         if (leader.transferTarget != null) {
-            state.outbox.refuse(state, requestId, Reason.TRANSFERRING, "Leadership is being handed over.");
+            state.outbox.refuse(state, requestId, Reason.TRANSFERRING, "A leadership transfer is in progress.");
             return;
         }
         long uncommittedBytes = state.log.uncommittedBytes();
         if (uncommittedBytes > 0 && uncommittedBytes >= state.options.maxUncommittedBytes()) {
-            state.outbox.refuse(state, requestId, Reason.BUSY, uncommittedBytes + " bytes are not committed yet.");
+            state.outbox.refuse(state, requestId, Reason.BUSY, uncommittedBytes + " bytes of appended entries are not committed yet. Retry later.");
             return;
         }
         long firstIndex = state.log.lastIndex() + 1;
@@ -48,7 +48,7 @@ final class Appending {
         state.outbox.answer(new Outcome.Proposed(requestId, firstIndex, leader.term));
     }
 
-    /** What else there is, the rules append by themselves. */
+    /** Returns whether callers may propose this kind of entry. Only the core appends configurations. */
     private static boolean isForCallers(Proposal proposal) {
         return switch (proposal.kind()) {
             case NOOP, DATA, SESSION -> true;
@@ -56,18 +56,18 @@ final class Appending {
         };
     }
 
-    /** Gives the entries of a proposal their indexes, and returns the last. */
+    /** Assigns indexes to the proposal's entries, appends them and returns the last index. */
     long append(LeaderState leader, Proposal proposal) {
         if (leader.term != state.term()) {
             throw new InvariantViolation(
-                    "The term became " + state.term() + " under the leader of " + leader.term + ".");
+                    "The term changed to " + state.term() + " while this member was leader of term " + leader.term + ".");
         }
         RaftLog log = state.log;
         log.append(LogEntry.encodeAll(state.group, log.lastIndex() + 1, leader.term, timeMs(leader), proposal));
         return log.lastIndex();
     }
 
-    /** A configuration is in effect for its leader too from when it is appended (§4.1). */
+    /** Appends a configuration. It takes effect on the leader as soon as it is appended (§4.1). */
     long append(LeaderState leader, Configuration configuration) {
         long index = append(leader, Proposal.configuration(configuration.encode()));
         followConfiguration(leader, state.configurationAt());
@@ -91,8 +91,9 @@ final class Appending {
     }
 
     /**
-     * Replicated time: that of the last entry at the election, plus what has passed since. Never falls along a log. The first tick may
-     * come right after the election: it does not count, or many short leaderships would add up to more than has passed.
+     * Returns the replicated time: the time of the last entry at the election plus the time elapsed since. It never
+     * decreases along the log. The first tick is not counted because it may come right after the election; otherwise
+     * many short leaderships would add up to more than the real elapsed time.
      */
     long timeMs(LeaderState leader) {
         long passedMs = Math.max(0, leader.ticks - 1) * state.options.tickMs();

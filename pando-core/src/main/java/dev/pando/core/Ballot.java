@@ -4,17 +4,17 @@ import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Term and vote (figure 3.1), and how much of them is durable. Whatever is said in a term waits until
+ * The current term and vote (figure 3.1), and how much of that state is durable. Messages of a term are held back until
  * {@link #isDurable()}.
  */
 final class Ballot extends ByValue {
-    /** The latest term seen and the vote given in it. The term never falls; a vote never changes within its term. */
+    /** The latest term seen and the vote cast in it. The term never decreases; a vote never changes within its term. */
     private HardState current;
 
-    /** The last that a {@link Ready.Persist} asked for; between {@link #durable} and {@link #current}. */
+    /** The last state requested in a {@link Ready.Persist}; between {@link #durable} and {@link #current}. */
     private HardState asked;
 
-    /** The last that is known to be durable. */
+    /** The last state known to be durable. */
     private HardState durable;
 
     Ballot(HardState recovered) {
@@ -43,19 +43,19 @@ final class Ballot extends ByValue {
         return current.equals(durable);
     }
 
-    /** Goes on to a later term, in which nobody has the vote yet. */
+    /** Advances to a later term, with no vote cast. */
     void adopt(long term) {
         if (term <= current.term()) {
-            throw new InvariantViolation("Term " + term + " does not come after " + current + ".");
+            throw new InvariantViolation("Cannot advance to term " + term + ": it is not later than " + current + ".");
         }
         current = new HardState(term, null);
     }
 
-    /** Gives the vote of the current term, once. */
+    /** Casts the vote of the current term. Voting for a second candidate violates an invariant. */
     void voteFor(MemberId candidate) {
         MemberId given = current.vote();
         if (given != null && !given.equals(candidate)) {
-            throw new InvariantViolation("A second vote, for " + candidate + ", in " + current + ".");
+            throw new InvariantViolation("Attempted a second vote, for " + candidate + ", in " + current + ".");
         }
         current = new HardState(current.term(), candidate);
     }
@@ -64,7 +64,7 @@ final class Ballot extends ByValue {
         return !current.equals(asked);
     }
 
-    /** What has to be made durable, null for nothing new. */
+    /** Returns the state to persist, or null if it has not changed since the last call. */
     @Nullable HardState take() {
         if (!hasChanged()) {
             return null;
@@ -75,7 +75,7 @@ final class Ballot extends ByValue {
 
     void persisted(HardState state) {
         if (state.term() > asked.term()) {
-            throw new InvariantViolation(state + " is durable, but " + asked + " is the last that was asked for.");
+            throw new InvariantViolation(state + " was reported durable, but the last state requested was " + asked + ".");
         }
         boolean isOlder = state.term() < durable.term() || (state.term() == durable.term() && state.vote() == null);
         if (!isOlder) {

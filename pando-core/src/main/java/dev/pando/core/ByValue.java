@@ -4,13 +4,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of the rules' state. It is compared and hashed by value, so that states can be told apart when they are
- * explored, and a run can be compared with its repetition. Nothing in it depends on object identity or on the
- * platform's hashes of it.
+ * Base class for parts of the core's state. They are compared and hashed by value, so that a model checker can tell
+ * states apart and a run can be compared with its replay. Nothing depends on object identity or identity hashes.
  */
 abstract class ByValue {
 
-    /** Everything that makes this state what it is, in a fixed order; enums by ordinal, since their hash is identity. */
+    /** Returns all fields in a fixed order. Enums are given by ordinal, because their hash is identity-based. */
     abstract @Nullable Object[] values();
 
     @Override

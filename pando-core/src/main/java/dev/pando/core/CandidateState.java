@@ -6,18 +6,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a candidate or pre-candidate keeps during one campaign. */
+/** The state of a candidate or pre-candidate during one election. */
 final class CandidateState extends RoleState {
-    /** Only asks whether an election could be won (§9.6). */
+    /** Whether this is a pre-vote, which only checks that an election could be won (§9.6). */
     final boolean isPre;
 
-    /** The answers so far. A member's own vote is here only when it is durable. */
+    /** The responses so far. The member's own vote is added only once it is durable. */
     final SortedMap<MemberId, Boolean> votes = new TreeMap<>();
 
-    /** Set where this is no election, but the founding of a cluster. */
+    /** Non-null if this election bootstraps a cluster. */
     final @Nullable Founding founding;
 
-    /** A cluster about to be founded: its first configuration, and the request that is to be answered. */
+    /** A pending bootstrap: the request to answer and the cluster's first configuration. */
     record Founding(long requestId, Configuration initial) {}
 
     CandidateState(boolean isPre, @Nullable Founding founding) {

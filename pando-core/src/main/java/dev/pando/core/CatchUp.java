@@ -1,8 +1,8 @@
 package dev.pando.core;
 
 /**
- * How a learner catches up (§4.2.1), in rounds: each ends when the learner has everything that the leader had when it
- * began. One that took no longer than an election timeout says that the learner keeps up.
+ * Tracks a learner's catch-up in rounds (§4.2.1). A round ends when the learner has everything that the leader had when
+ * the round began. A round no longer than an election timeout shows that the learner is keeping up.
  */
 final class CatchUp extends ByValue {
     /** The leader's last index when the round began, 0 before the first. */
@@ -10,7 +10,7 @@ final class CatchUp extends ByValue {
 
     private int roundTicks;
 
-    /** The last whole round was quick enough, and the one that runs is not too slow yet. */
+    /** Whether the last complete round was fast enough and the current one has not yet taken too long. */
     private boolean isQuick;
 
     CatchUp copy() {
@@ -32,7 +32,7 @@ final class CatchUp extends ByValue {
         }
     }
 
-    /** The learner has acknowledged, in this leader's term, all up to {@code matchIndex}. */
+    /** Records that the learner has acknowledged entries up to {@code matchIndex} in this leader's term. */
     void acknowledged(long matchIndex, long lastIndex, int electionTicks) {
         if (targetIndex != 0 && matchIndex < targetIndex) {
             return;

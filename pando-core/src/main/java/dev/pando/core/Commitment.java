@@ -3,7 +3,10 @@ package dev.pando.core;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 
-/** §3.6.2: an entry of the leader's own term is committed when it is durable on a quorum, and with it all before it. */
+/**
+ * Advances the leader's commit index (§3.6.2). An entry of the leader's own term is committed once it is durable on a
+ * quorum, which also commits all earlier entries.
+ */
 final class Commitment {
     private final MemberState state;
 
@@ -28,7 +31,7 @@ final class Commitment {
         return progress == null || progress.isLacking ? 0 : progress.matchIndex;
     }
 
-    /** Whether what earlier leaders committed is known to be committed (§3.6.2, §6.4). */
+    /** Returns whether the leader has committed an entry of its term, and so all earlier commits (§3.6.2, §6.4). */
     boolean hasCommittedInTerm(LeaderState leader) {
         return state.log.commitIndex() >= leader.firstIndex;
     }

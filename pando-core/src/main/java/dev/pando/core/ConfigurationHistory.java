@@ -11,17 +11,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The configurations in the log, from the last committed one on. The last one is in effect from when it is appended
- * (§4.1); where it is cut off, the one before it is in effect again. Also who was in one of those before, and is no more.
+ * The configurations in the log, from the last committed one on, and the members that earlier ones removed. The latest
+ * configuration takes effect when it is appended (§4.1); if it is truncated, the previous one applies again.
  */
 final class ConfigurationHistory extends ByValue {
-    /** Rising by index, never empty. Of those that are committed only the last is kept. */
+    /** In index order, never empty. Only the last committed configuration and those after it are kept. */
     private final List<ConfigurationAt> history = new ArrayList<>();
 
-    /** By a committed configuration, so that no cut brings them back. */
+    /** Members removed by a committed configuration, which no truncation can undo. */
     private final TreeSet<MemberId> removed = new TreeSet<>();
 
-    /** @param removed as of the snapshot, if there is one */
+    /** @param removed the members removed as of the snapshot, if there is one */
     ConfigurationHistory(List<ConfigurationAt> stored, List<MemberId> removed) {
         history.add(ConfigurationAt.NONE);
         stored.forEach(this::append);
@@ -50,7 +50,7 @@ final class ConfigurationHistory extends ByValue {
 
     void append(ConfigurationAt configuration) {
         if (configuration.index() <= current().index()) {
-            throw new InvariantViolation(configuration + " comes after " + current() + ".");
+            throw new InvariantViolation(configuration + " must have a higher index than " + current() + ".");
         }
         history.add(configuration);
     }
@@ -68,14 +68,14 @@ final class ConfigurationHistory extends ByValue {
         }
     }
 
-    /** A snapshot takes the place of the log: its configuration is committed, and nothing before it comes back (§5.1). */
+    /** Resets the history when a snapshot replaces the log. The snapshot's configuration is committed (§5.1). */
     void restart(SnapshotPoint point) {
         history.clear();
         history.add(point.configuration());
         removed.addAll(point.removed());
     }
 
-    /** Of all configurations that may be in effect by now, each server as the last one has it. */
+    /** Returns the servers of all configurations that may be in effect, each with its latest address. */
     List<Server> servers() {
         SortedMap<MemberId, Server> servers = new TreeMap<>();
         for (ConfigurationAt at : history) {
@@ -84,12 +84,12 @@ final class ConfigurationHistory extends ByValue {
         return List.copyOf(servers.values());
     }
 
-    /** Whether a server is a voter in any of the configurations that may be in effect by now. */
+    /** Returns whether a server is a voter in any configuration that may be in effect. */
     boolean mayVote(MemberId id) {
         return history.stream().anyMatch(at -> at.configuration().isVoter(id));
     }
 
-    /** Whether a server was in the cluster once, and is no more, by what is committed. */
+    /** Returns whether a committed configuration has removed the server. */
     boolean wasRemoved(MemberId id) {
         return removed.contains(id);
     }

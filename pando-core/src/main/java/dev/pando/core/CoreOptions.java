@@ -1,19 +1,19 @@
 package dev.pando.core;
 
 /**
- * The numbers that the rules go by. Time is counted in ticks.
+ * Settings of the Raft core. Time is counted in ticks.
  *
- * @param tickMs how long a tick is, in milliseconds; only replicated time is made from it
- * @param electionTicks the election timeout: without a word from a leader for this long and up to six tenths more, drawn
- *     anew each time, a follower campaigns (§3.4); a leader without a majority for this long steps down (§6.2)
- * @param heartbeatTicks how often a leader speaks at least
- * @param maxAppendBytes of records in one request; a single larger entry still goes, alone
- * @param maxInflightMessages unanswered requests to one follower
- * @param maxInflightBytes of records in unanswered requests to one follower; one request may go beyond
- * @param maxUncommittedBytes of records that are appended and not committed: a leader takes no further proposals
- * @param cacheBytes of records kept in memory for followers that are a little behind, of which a small part is for what all of
- *     them have; what is not yet durable or not yet committed is kept beyond that
- * @param preVote ask before campaigning (§9.6); always on in production
+ * @param tickMs the length of a tick in milliseconds; used only to compute replicated time
+ * @param electionTicks the election timeout. A follower starts an election after this long without contact from a
+ *     leader, plus a random extra of up to 60% (§3.4). A leader steps down after this long without a majority (§6.2)
+ * @param heartbeatTicks the longest interval between a leader's requests to a follower
+ * @param maxAppendBytes the most record bytes in one request; a larger entry is sent alone
+ * @param maxInflightMessages the most unacknowledged requests to one follower
+ * @param maxInflightBytes the most record bytes in unacknowledged requests to one follower; one request may exceed it
+ * @param maxUncommittedBytes the uncommitted record bytes at which a leader rejects further proposals
+ * @param cacheBytes the record bytes kept in memory for slightly lagging followers. Only a small part is used for
+ *     entries that all followers have. Entries that are not yet durable or committed are kept regardless
+ * @param preVote whether to run a pre-vote before each election (§9.6); always on in production
  */
 public record CoreOptions(
         int tickMs,

@@ -1,6 +1,6 @@
 package dev.pando.core;
 
-/** Counts ticks towards the next election (§3.4), and since a leader was heard from (§4.2.3). */
+/** Counts ticks until the next election (§3.4) and since the last contact from a leader (§4.2.3). */
 final class ElectionTimer extends ByValue {
     private final int electionTicks;
 
@@ -8,16 +8,19 @@ final class ElectionTimer extends ByValue {
     private int elapsedTicks;
 
     /**
-     * When it runs out, drawn anew at each start: a tenth later than {@link #electionTicks}, or up to six tenths. Whoever were
-     * earlier would be refused by those who have heard from the leader a moment later than it has, and had to wait once more;
-     * and half a timeout is enough to set members apart (§9.4).
+     * The timeout, chosen randomly at each start between 1.1 and 1.6 times {@link #electionTicks}. A member that timed
+     * out earlier would be rejected by members that heard from the leader slightly later, and would have to wait again.
+     * A spread of half a timeout is enough to avoid split votes (§9.4).
      */
     private int timeoutTicks;
 
-    /** Ticks since a leader was heard from, {@code electionTicks} at most: then it does not matter any more. */
+    /** Ticks since the last contact from a leader, capped at {@code electionTicks}. */
     private int silentTicks;
 
-    /** Whom this member heard just before it stopped is not known: as if it had heard somebody now, it gives no votes at first. */
+    /**
+     * Starts as if a leader had just been heard from, so the member grants no votes at first: it may have been in
+     * contact with a leader just before it stopped.
+     */
     ElectionTimer(int electionTicks, SeededRandom random) {
         this.electionTicks = electionTicks;
         hearFromLeader(random);
@@ -53,7 +56,7 @@ final class ElectionTimer extends ByValue {
         start(random);
     }
 
-    /** There is no leader any more whose followers are not to be disturbed. */
+    /** Ends leader stickiness: there is no longer a leader to protect from elections. */
     void forgetLeader() {
         silentTicks = electionTicks;
     }

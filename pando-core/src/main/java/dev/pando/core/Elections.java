@@ -12,8 +12,8 @@ import dev.pando.core.message.Message.VoteResponse;
 import java.util.Objects;
 
 /**
- * Elections (§3.4), restricted to candidates whose log is up to date (§3.6.1), that disturb nobody: pre-vote (§9.6) and
- * stickiness (§4.2.3).
+ * Runs elections (§3.4). Only a candidate with an up-to-date log can win (§3.6.1). Pre-vote (§9.6) and leader
+ * stickiness (§4.2.3) keep elections from disrupting a working leader.
  */
 final class Elections {
     private final MemberState state;
@@ -26,11 +26,11 @@ final class Elections {
         this.appending = appending;
     }
 
-    /** A tick has passed for somebody who does not lead. */
+    /** Handles a tick on a member that is not the leader. */
     void tick() {
         state.timer.tick();
         if (state.role instanceof CandidateState && !state.ballot.isDurable()) {
-            return; // nobody has been asked yet: the disk is slow, and another campaign would wait for it too
+            return; // no vote request is out yet: the disk is slow, and a new election would wait too
         }
         boolean isAlone = state.role instanceof FollowerState && state.leader() == null && isOnlyVoter();
         if (!state.timer.isExpired() && !isAlone) {
@@ -50,8 +50,8 @@ final class Elections {
     }
 
     /**
-     * §4.2.2: a voter, and also one whose removal is not known to be committed. It may be the only one whose log has
-     * what the others lack, and without it nobody could be elected; its own vote does not count then.
+     * Returns whether this member may start an election: it is a voter, or its removal is not known to be committed
+     * (§4.2.2). In the second case its log may be the only one that can win, although its own vote does not count.
      */
     private boolean mayCampaign() {
         boolean isVoter = state.isVoter()
@@ -59,13 +59,13 @@ final class Elections {
         return isVoter && !state.isToldOfRemoval;
     }
 
-    /** Such a member disturbs nobody, and has nobody to wait for. */
+    /** A sole voter need not wait for the election timeout, since it cannot disrupt another member. */
     private boolean isOnlyVoter() {
         Configuration configuration = state.configuration();
         return state.isVoter() && configuration.voters().size() == 1 && !configuration.isJoint();
     }
 
-    /** §9.6: asks whether an election could be won. Changes neither term nor vote. */
+    /** Starts a pre-vote (§9.6), which changes neither term nor vote. */
     private void preCampaign() {
         CandidateState candidate = roles.becomePreCandidate();
         candidate.votes.put(state.self, true);
@@ -74,25 +74,26 @@ final class Elections {
     }
 
     /**
-     * §3.4. The requests and the own vote wait until the vote is durable.
+     * Starts an election (§3.4). The requests and this member's own vote wait until the vote is durable.
      *
-     * @param isTransfer the leader ordered it (§3.10)
+     * @param isTransfer whether the leader requested the election for a leadership transfer (§3.10)
      */
     void campaign(boolean isTransfer) {
         roles.becomeCandidate(null);
         requestVotes(state.term(), false, isTransfer);
     }
 
-    /** The founder of a cluster gives itself the first vote; it has nobody to ask. */
+    /** Bootstraps a cluster: the first member elects itself, with no other voter to ask. */
     void found(long requestId, Configuration initial) {
         roles.becomeCandidate(new Founding(requestId, initial));
     }
 
     /**
-     * Leaders speak to those whom they know: one that was removed while it was away would wait for ever, be its removal in its
-     * log already or not. Who campaigns in vain asks those who have no vote, too: they may be all that are where they were.
+     * Asks other members whether this one was removed. Leaders contact only current members, so a member removed while
+     * it was offline would otherwise wait forever, whether or not its log contains the removal. After a failed election
+     * it also asks non-voters, which may be the only members still at their known addresses.
      *
-     * @param campaigns voters are asked for their votes, then, and say it in answer to that
+     * @param campaigns whether voters are sent a vote request instead, in response to which they report a removal
      */
     private void inquire(boolean campaigns) {
         if (state.isToldOfRemoval || state.log.wasRemoved(state.self)) {
@@ -107,7 +108,7 @@ final class Elections {
         }
     }
 
-    /** Believed in whichever term, and only by a configuration newer than what is known here to be committed. */
+    /** Accepts a removal notice of any term, but only if it cites a configuration newer than the committed one here. */
     void onRemoved(Message.Removed message) {
         if (message.index() > state.log.committedConfiguration().index()) {
             state.isToldOfRemoval = true;
@@ -157,8 +158,9 @@ final class Elections {
     }
 
     /**
-     * §3.6.1; and it is not known to be removed. Then a quorum has the entry that says so, and nobody needs a leader who does not know that it is committed. It would
-     * be one whom those don't reckon with that count who may be a candidate.
+     * Returns whether the candidate's log is up to date (§3.6.1) and it is not known to be removed. Never vote for a
+     * server whose removal is committed: a quorum has the removal entry, so that server is not needed as a leader, and
+     * lost-vote recovery assumes that it cannot be elected.
      */
     private boolean mayLead(VoteRequest request) {
         return state.log.isUpToDate(request.lastIndex(), request.lastTerm()) && !state.log.wasRemoved(request.from());
@@ -183,7 +185,7 @@ final class Elections {
         if (!(state.role instanceof CandidateState candidate) || candidate.isPre != response.pre()) {
             return;
         }
-        // A refused pre-vote may come from a member whose term is older; it is an answer all the same.
+        // A rejected pre-vote counts even if it comes from a member with an older term.
         boolean isOfThisCampaign = response.pre()
                 ? !response.granted() || response.term() == state.term() + 1
                 : response.term() == state.term();
@@ -193,7 +195,7 @@ final class Elections {
         }
     }
 
-    /** Term and vote are durable: the own vote counts from now on. */
+    /** Counts this member's own vote once term and vote are durable. */
     void onPersisted() {
         if (state.role instanceof CandidateState candidate
                 && !candidate.isPre
@@ -226,7 +228,7 @@ final class Elections {
         appending.append(leader, Proposal.noop()); // §3.6.2: so that entries of earlier terms commit
     }
 
-    /** §3.10: the leader says that its time has come. */
+    /** Starts an election immediately because the leader is transferring leadership to this member (§3.10). */
     void onTimeoutNow(Message.TimeoutNow message) {
         if (message.term() > state.term()) {
             roles.adoptTerm(message.term());

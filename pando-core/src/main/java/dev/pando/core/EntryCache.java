@@ -9,25 +9,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest entries, without gaps up to the end of the log, in a ring of runs. How many bytes stand between two of them is
- * known without adding them up. What may be dropped is {@link RaftLog}'s to say.
+ * An in-memory cache of the newest entries, contiguous up to the end of the log, held in a ring buffer of runs.
+ * Cumulative sizes give the bytes between two entries without summing. {@link RaftLog} decides what to evict.
  */
 final class EntryCache extends ByValue {
     private static final int INITIAL_CAPACITY = 64;
 
-    /** {@link #count} of them, from {@link #head} on. The length is a power of two. */
+    /** The ring buffer: {@link #count} runs starting at {@link #head}. Its length is a power of two. */
     private @Nullable EntryRun[] runs = new @Nullable EntryRun[INITIAL_CAPACITY];
 
-    /** Bytes of all records from some fixed point to the end of this run, by slot. */
+    /** For each slot, the cumulative record bytes from an arbitrary origin to the end of its run. */
     private long[] ends = new long[INITIAL_CAPACITY];
 
     private int head;
     private int count;
 
-    /** The first index that is here; one beyond the log where nothing is. */
+    /** The first cached index, or one past the end of the log if the cache is empty. */
     private long firstIndex;
 
-    /** One beyond the last index that is here: where the log goes on. */
+    /** One past the last cached index: the index of the next entry to append. */
     private long nextIndex;
 
     EntryCache(long nextIndex) {
@@ -53,17 +53,17 @@ final class EntryCache extends ByValue {
         return index >= firstIndex && index < nextIndex;
     }
 
-    /** Bytes of all records that are here. */
+    /** Returns the bytes of all cached records. */
     long bytes() {
         return count == 0 ? 0 : end(count - 1) - start(0);
     }
 
-    /** Of one record; 0 if none is here. */
+    /** Returns the mean size of a cached record, or 0 if the cache is empty. */
     long meanBytes() {
         return bytes() / Math.max(1, nextIndex - firstIndex);
     }
 
-    /** Bytes of the records after {@code index} that are here. */
+    /** Returns the bytes of the cached records after {@code index}. */
     long bytesAfter(long index) {
         long from = Math.max(index + 1, firstIndex);
         return from >= nextIndex ? 0 : end(count - 1) - bytesBefore(from);
@@ -71,7 +71,7 @@ final class EntryCache extends ByValue {
 
     void append(EntryRun run) {
         if (run.first().index() != nextIndex) {
-            throw new InvariantViolation("The log goes on at " + nextIndex + ", not with " + run.first() + ".");
+            throw new InvariantViolation("The next log index is " + nextIndex + ", but the appended entry is " + run.first() + ".");
         }
         if (count == runs.length) {
             grow();
@@ -82,7 +82,7 @@ final class EntryCache extends ByValue {
         nextIndex += run.size();
     }
 
-    /** Forgets {@code from} and everything after it. */
+    /** Removes the entries from {@code from} on. */
     void truncate(long from) {
         while (count > 0 && nextIndex > from) {
             EntryRun last = run(--count);
@@ -96,19 +96,19 @@ final class EntryCache extends ByValue {
         firstIndex = Math.min(firstIndex, from);
     }
 
-    /** Drops the oldest entries, up to and including {@code lastIndex}. */
+    /** Evicts all entries up to and including {@code lastIndex}. */
     void compact(long lastIndex) {
         evict(lastIndex, -1);
     }
 
-    /** Forgets everything: another log goes on at {@code index}. */
+    /** Empties the cache for a log whose next entry is {@code index}. */
     void restart(long index) {
         truncate(firstIndex);
         firstIndex = index;
         nextIndex = index;
     }
 
-    /** Drops the oldest entries, up to and including {@code lastIndex}, until no more than {@code maxBytes} are here. */
+    /** Evicts the oldest entries, but none after {@code lastIndex}, until at most {@code maxBytes} remain. */
     void evict(long lastIndex, long maxBytes) {
         while (count > 0 && firstIndex <= lastIndex && bytes() > maxBytes) {
             EntryRun oldest = run(0);
@@ -125,13 +125,13 @@ final class EntryCache extends ByValue {
         }
     }
 
-    /** Entries from {@code from} to {@code to}, all of which are here. */
+    /** Returns the entries from {@code from} to {@code to} inclusive, all of which must be cached. */
     List<LogEntry> slice(long from, long to) {
         if (from > to) {
             return Entries.NONE;
         }
         if (!contains(from) || !contains(to)) {
-            throw new InvariantViolation("Entries %d to %d are wanted, %d to %d are in memory."
+            throw new InvariantViolation("Entries %d to %d were requested, but only %d to %d are in memory."
                     .formatted(from, to, firstIndex, nextIndex - 1));
         }
         int first = numberWith(from);
@@ -144,7 +144,9 @@ final class EntryCache extends ByValue {
         return Entries.wrap(slice);
     }
 
-    /** The last index of as many entries from {@code from} on as have {@code maxBytes} in all, but at least one. */
+    /**
+     * Returns the last index of the longest range from {@code from} that fits in {@code maxBytes}; at least one entry.
+     */
     long lastWithin(long from, long maxBytes) {
         long limit = bytesBefore(from) + maxBytes;
         int number = numberWith(from);
@@ -155,19 +157,19 @@ final class EntryCache extends ByValue {
         return Math.max(from, last.first().index() + last.sizeWithin(limit - start(number)) - 1);
     }
 
-    /** From the same point as {@link #ends}. */
+    /** Returns the cumulative bytes before an entry, from the same origin as {@link #ends}. */
     private long bytesBefore(long index) {
         int number = numberWith(index);
         EntryRun run = run(number);
         return start(number) + run.bytesOf((int) (index - run.first().index()));
     }
 
-    /** Of the run that has an entry; the oldest is 0. */
+    /** Returns the number of the run that contains an entry; the oldest run is 0. */
     private int numberWith(long index) {
         if (!contains(index)) {
             throw new InvariantViolation("Entry " + index + " is not in memory.");
         }
-        // Each run has an entry at least, and mostly one of the last is looked for.
+        // Every run has at least one entry, and most lookups are for recent entries.
         int notAfter = (int) Math.max(0, count - (nextIndex - index));
         int after = count;
         while (after - notAfter > 1) {

@@ -11,87 +11,87 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to a member's rules. */
+/** An input to the {@link RaftCore}. */
 public sealed interface Event {
 
-    /** A tick's time has passed. */
+    /** One tick has elapsed. */
     record Tick() implements Event {}
 
-    /** A message has come, from a connection whose sender was checked. */
+    /** A message arrived on a connection whose sender was verified. */
     record Received(Message message) implements Event {}
 
     /**
-     * Append these, in this order, or none of them. Answered by {@link Outcome.Proposed} or {@link Outcome.Refused}.
+     * Appends all entries of a proposal in order, or none. Answered by {@link Outcome.Proposed} or
+     * {@link Outcome.Refused}.
      *
-     * @param requestId chosen by the caller, given back in the answer
+     * @param requestId chosen by the caller and returned in the outcome
      */
     record Propose(long requestId, Proposal proposal) implements Event {}
 
     /**
-     * Everything that {@link Ready#persist()} asked for up to and including this is durable. One event may stand for
-     * several writes, in order.
+     * Everything requested by {@link Ready#persist()} up to this point is durable. One event may cover several
+     * consecutive writes.
      *
-     * @param hardState the last one that was written
-     * @param lastIndex the last entry that was written, or the last that a {@link Ready.Persist#restart} covers; 0 if there
-     *     is none
-     * @param lastTerm that entry's term: entries may have been replaced in the meantime, and then it doesn't count
+     * @param hardState the last term and vote written
+     * @param lastIndex the last entry written, or the last one covered by a {@link Ready.Persist#restart}; 0 if none
+     * @param lastTerm that entry's term. If the entry has since been replaced, it does not count as durable
      */
     record Persisted(HardState hardState, long lastIndex, long lastTerm) implements Event {}
 
     /**
-     * Term and vote are durable, ahead of cuts and entries that were asked for before them or with them: the disk has no room for
-     * those. Nothing follows from it for the log.
+     * Term and vote are durable, although truncations and entries requested earlier or with them are not, because the
+     * disk is full. This event implies nothing about the log.
      *
-     * @param hardState the last one that was asked for
+     * @param hardState the last term and vote requested
      */
     record Voted(HardState hardState) implements Event {}
 
     /**
-     * Entries that {@link Ready.Load} asked for.
+     * The entries requested by a {@link Ready.Load} were read.
      *
-     * @param entries from the asked index on, at least one unless they could not be read
+     * @param entries the entries from the requested index on; empty only if they could not be read
      */
     record Loaded(MemberId follower, long fromIndex, List<LogEntry> entries) implements Event {}
 
     /**
-     * The log was dropped up to here: a snapshot covers it, which is durable.
+     * A prefix of the log was deleted because a durable snapshot covers it.
      *
-     * @param baseIndex the index before the first that is still stored
+     * @param baseIndex the index before the first entry that is still stored
      */
     record Compacted(long baseIndex) implements Event {}
 
     /**
-     * A snapshot that {@link Ready.Fetch} asked for is here, whole and durable, and does not count yet. If it says anything new
-     * it takes the place of the log: {@link Ready.Persist#restart}. Otherwise nothing comes of it, or the log is known to be
-     * committed further.
+     * A snapshot requested by a {@link Ready.Fetch} is complete and durable, but not yet installed. If the log lacks
+     * its last entry, it replaces the log through {@link Ready.Persist#restart}. Otherwise it at most advances the
+     * commit index.
      */
     record SnapshotFetched(SnapshotPoint point) implements Event {}
 
-    /** Read index (§6.4). Answered by {@link Outcome.ReadIndex} or {@link Outcome.Refused}. */
+    /** Requests a read index (§6.4). Answered by {@link Outcome.ReadIndex} or {@link Outcome.Refused}. */
     record Read(long requestId) implements Event {}
 
     /**
-     * Found a cluster: the first entry of an empty log. Only for a member without any configuration. Answered by {@link
-     * Outcome.Reconfiguring} or {@link Outcome.Refused}.
+     * Bootstraps a cluster by appending the first entry of an empty log. Valid only on a member with no configuration.
+     * Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
      *
-     * @param initial the member alone, as a voter
+     * @param initial a configuration with this member as its only voter
      */
     record Found(long requestId, Configuration initial) implements Event {}
 
-    /** Change the membership (§4.1 to §4.3). Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}. */
+    /** Changes the membership (§4.1 to §4.3). Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}. */
     record Reconfigure(long requestId, Reconfiguration reconfiguration) implements Event {}
 
     /**
-     * Note that a member is reached at another address from now on. Whoever asks has seen that it answers there. Answered by
+     * Records a member's new address. The caller must have verified that the member responds there. Answered by
      * {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
      */
     record Readdress(long requestId, Server moved) implements Event {}
 
     /**
-     * Raise the cluster's protocol level. Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
+     * Raises the cluster's protocol level. Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
      *
-     * @param level what is so already is done already: the level never falls
-     * @param knownBy who is known to know it, besides this member
+     * @param level the new level; one that is not above the current level succeeds without a change
+     * @param knownBy the other members known to support that level
      */
     record RaiseLevel(long requestId, int level, Set<MemberId> knownBy) implements Event {
         public RaiseLevel {
@@ -100,13 +100,13 @@ public sealed interface Event {
     }
 
     /**
-     * Hand leadership over (§3.10). Answered by {@link Outcome.Transferring} or {@link Outcome.Refused}; that it came
-     * about shows in the term, that it did not in that the leader takes proposals again after an election timeout.
+     * Transfers leadership (§3.10). Answered by {@link Outcome.Transferring} or {@link Outcome.Refused}. If the
+     * transfer succeeds the term changes; if it fails the leader accepts proposals again after an election timeout.
      *
-     * @param target null for the voter that is furthest
+     * @param target the new leader, or null for the most up-to-date voter
      */
     record Transfer(long requestId, @Nullable MemberId target) implements Event {}
 
-    /** A message to this member could not be delivered, or its connection broke: what was in flight may be lost. */
+    /** A message to a member could not be delivered, or its connection broke. Messages in flight may be lost. */
     record Unreachable(MemberId member) implements Event {}
 }

@@ -3,18 +3,18 @@ package dev.pando.core;
 import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
-/** What a follower or learner keeps for as long as its term and its leader are the same. */
+/** The state of a follower or learner for one term and leader. */
 final class FollowerState extends RoleState {
-    /** Who leads in this term, null as long as it is not known. Once known it stays (election safety, §3.2). */
+    /** The leader of this term, or null while unknown. It never changes once set (election safety, §3.2). */
     @Nullable MemberId leader;
 
-    /** Up to where this log is known to agree with the leader's. Falls only with a restart of the log. */
+    /** The index up to which this log is known to match the leader's. Decreases only if a snapshot replaces the log. */
     long verifiedIndex;
 
-    /** The highest round that the leader has named (§6.4). Only grows. */
+    /** The highest read round received from the leader (§6.4). Never decreases. */
     long round;
 
-    /** A response is due, once for all requests since the last {@link Ready}. */
+    /** Whether a response is due. One response covers all requests since the last {@link Ready}. */
     boolean isResponseDue;
 
     @Override

@@ -3,25 +3,25 @@ package dev.pando.core;
 import dev.pando.core.membership.MemberId;
 
 /**
- * What a leader knows of another member.
+ * A leader's view of another member.
  *
- * @param member which one; perhaps one that was removed and is still being told
- * @param state how the log goes to it
- * @param matchIndex up to where its log is durable and agrees with the leader's; meaningless before it has answered
- * @param hasAnswered whether it has been heard from in this leader's term
- * @param silentTicks since it was last heard from, or since the leader was elected or it was added
+ * @param member the member; possibly a removed one that is still being notified
+ * @param state how the log is replicated to it
+ * @param matchIndex the index up to which its log is durable and matches the leader's; meaningless until it responds
+ * @param hasAnswered whether it has responded in this leader's term
+ * @param silentTicks ticks since its last response, or since the leader was elected or the member was added
  */
 public record FollowerStatus(MemberId member, State state, long matchIndex, boolean hasAnswered, int silentTicks) {
 
-    /** How the log goes to a follower. */
+    /** The replication mode of a follower. */
     public enum State {
-        /** One request at a time, until it is known where the logs agree. */
+        /** The leader sends one request at a time until it finds where the logs match. */
         PROBE,
-        /** Requests are sent ahead of the answers. */
+        /** The leader sends requests without waiting for responses. */
         PIPELINE,
-        /** It needs entries that the leader has dropped, and has to fetch a snapshot (§5.1). */
+        /** The follower needs entries that the leader has compacted, and must fetch a snapshot (§5.1). */
         SNAPSHOT,
-        /** It was removed, and is being told. */
+        /** The follower was removed and is being notified. */
         REMOVED
     }
 

@@ -11,8 +11,8 @@ import dev.pando.core.message.Message.InstallRequest;
 import java.util.List;
 
 /**
- * How a member takes entries from the leader (§3.5), or a snapshot in their place (§5.1). It acknowledges what is both durable
- * here and known to agree with the leader's log, and cuts nothing but what conflicts.
+ * The follower side of replication: accepts the leader's entries (§3.5) or a snapshot (§5.1). A follower acknowledges
+ * only entries that are both durable and known to match the leader's log, and truncates only conflicting entries.
  */
 final class Following {
     private final MemberState state;
@@ -25,7 +25,7 @@ final class Following {
 
     void onAppendRequest(AppendRequest request) {
         if (request.term() < state.term()) {
-            reject(request, 0); // the sender learns that its term is over
+            reject(request, 0); // tells the sender that its term is stale
             return;
         }
         if (request.term() > state.term()) {
@@ -47,7 +47,7 @@ final class Following {
         boolean isNew = accept(request, known);
         follower.verifiedIndex = Math.max(follower.verifiedIndex, request.lastIndex());
         state.log.commitTo(Math.max(state.log.commitIndex(), Math.min(request.commitIndex(), request.lastIndex())));
-        // What is new is acknowledged when it is durable. Reads wait for the round alone.
+        // New entries are acknowledged once they are durable. Reads wait only for the round.
         follower.isResponseDue |= !isNew || isNewRound;
     }
 
@@ -55,7 +55,7 @@ final class Following {
         reject(request.from(), request.previousIndex(), request.previousTerm(), round);
     }
 
-    /** The base agrees with any leader's log, so that no hint is before it. */
+    /** Rejects a request with a hint. The log's base matches every leader's log, so the hint is never below it. */
     private void reject(MemberId sender, long previousIndex, long previousTerm, long round) {
         RaftLog log = state.log;
         long agreeing = log.lastIndexWithin(Math.min(previousIndex, log.lastIndex()), previousTerm);
@@ -73,7 +73,7 @@ final class Following {
                         round));
     }
 
-    /** How many of the entries are here already. */
+    /** Returns how many of the request's entries the log already has. */
     private int known(AppendRequest request) {
         check(request);
         int known = 0;
@@ -87,17 +87,17 @@ final class Following {
     }
 
     /**
-     * Whether the request conflicts with what a snapshot has shown to be committed: then a later leader has committed that, and
-     * the sender does not know yet that its term is over.
+     * Returns whether the request conflicts with entries that a snapshot has shown to be committed. If so, a later
+     * leader committed them and the sender does not yet know that its term is stale.
      */
     private boolean isOvertaken(AppendRequest request, int known) {
         return known < request.entries().size() && request.entries().get(known).index() <= state.installedIndex;
     }
 
     /**
-     * Appends what is not here yet.
+     * Appends the entries that the log does not have yet.
      *
-     * @return whether there was anything
+     * @return whether any entry was appended
      */
     private boolean accept(AppendRequest request, int known) {
         List<LogEntry> entries = request.entries();
@@ -118,32 +118,32 @@ final class Following {
         for (EntryRun run : Entries.runsOf(request.entries())) {
             LogEntry entry = run.first();
             if (entry.index() != request.previousIndex() + 1 + position || entry.term() > request.term()) {
-                throw new InvariantViolation("%s stands at position %d of a request of term %d after index %d."
+                throw new InvariantViolation("%s does not belong at position %d of a request of term %d after index %d."
                         .formatted(entry, position, request.term(), request.previousIndex()));
             }
             position += run.size();
         }
     }
 
-    /** §5.1: the leader has dropped what this member needs next. */
+    /** Handles the leader's notice that it has compacted the entries this member needs next (§5.1). */
     void onInstallRequest(InstallRequest request) {
         if (request.term() < state.term()) {
-            reject(request.from(), request.index(), 0, 0); // its term is over
+            reject(request.from(), request.index(), 0, 0); // the sender's term is stale
             return;
         }
         if (request.term() > state.term()) {
             roles.adoptTerm(request.term());
         }
         FollowerState follower = roles.follow(request.from());
-        // What the leader has not verified may be there, or an entry that conflicts with it.
+        // Beyond the verified index, the log may hold either the leader's entry or a conflicting one.
         if (request.index() > Math.max(state.log.commitIndex(), follower.verifiedIndex)) {
             state.outbox.fetch(new Ready.Fetch(request.index(), request.source()));
         }
     }
 
     /**
-     * A snapshot is here. If its last entry is in the log, that is known to be committed now, and nothing is replaced; otherwise
-     * whatever the log holds is covered, or conflicts with what is committed.
+     * Handles a fetched snapshot. If its last entry is in the log, that entry is now known to be committed and the log
+     * is kept. Otherwise the snapshot replaces the log, whose entries it either covers or shows to be in conflict.
      */
     void onSnapshotFetched(SnapshotPoint point) {
         RaftLog log = state.log;
@@ -164,30 +164,33 @@ final class Following {
     private void restart(SnapshotPoint point) {
         LeaderState leader = state.leading();
         if (leader != null && point.term() == leader.term) {
-            throw new InvariantViolation("The leader of term %d lacks its own entry at %d, which is committed."
+            throw new InvariantViolation("The leader of term %d is missing its own committed entry at index %d."
                     .formatted(leader.term, point.index()));
         }
         boolean isLeaderOvertaken = leader != null
                 || (state.role instanceof FollowerState follower && follower.verifiedIndex >= point.index());
         if (isLeaderOvertaken) {
-            roles.adoptTerm(state.term() + 1); // §3.6.3: only a later leader can have committed what this term's lacks
+            roles.adoptTerm(state.term() + 1); // §3.6.3: only a later leader can have committed that entry
         } else if (state.role instanceof CandidateState) {
-            roles.becomeFollower(); // it has asked for votes with the log of before
+            roles.becomeFollower(); // its vote requests described the replaced log
         }
         state.log.restart(point, state.term());
         if (state.role instanceof FollowerState follower) {
-            follower.verifiedIndex = 0; // that was the log of before
+            follower.verifiedIndex = 0; // it referred to the replaced log
         }
     }
 
-    /** What it acknowledges it has; if not, it can't be relied on for anything. Only the leader of this term can know. */
+    /**
+     * Handles the report that this member has lost entries it acknowledged, which makes it unreliable. Only the leader
+     * of the current term can know that.
+     */
     void onLacking(Message.Lacking message) {
         if (message.term() == state.term() && message.index() > state.log.lastIndex()) {
             state.lackingIndex = message.index();
         }
     }
 
-    /** Once more is durable, it is acknowledged: once, however many requests brought it. */
+    /** Schedules one acknowledgement for newly durable entries, however many requests delivered them. */
     void onPersisted(long durableBefore) {
         if (state.role instanceof FollowerState follower
                 && follower.leader != null
@@ -200,7 +203,7 @@ final class Following {
         return state.role instanceof FollowerState follower && follower.isResponseDue;
     }
 
-    /** Answers everything since the last {@link Ready}. */
+    /** Sends one response for all requests since the last {@link Ready}. */
     void respond() {
         if (state.role instanceof FollowerState follower && follower.isResponseDue && follower.leader != null) {
             follower.isResponseDue = false;

@@ -4,12 +4,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The requests with entries that one follower has not answered yet, bounded in number and in bytes. */
+/** The unacknowledged append requests to one follower, limited in number and in bytes. */
 final class Inflight extends ByValue {
-    /** In the order in which they were sent; last indexes rise. */
+    /** In sending order, so last indexes increase. */
     private final Deque<Sent> requests = new ArrayDeque<>();
 
-    /** Of all {@link #requests}. */
+    /** The total size of {@link #requests}. */
     private long bytes;
 
     private record Sent(long lastIndex, long bytes) {}
@@ -21,7 +21,7 @@ final class Inflight extends ByValue {
         return copy;
     }
 
-    /** Whether one more request may go; that one may pass the bound in bytes. */
+    /** Returns whether another request may be sent. That request may exceed the byte limit. */
     boolean hasRoom(CoreOptions options) {
         return requests.size() < options.maxInflightMessages() && bytes < options.maxInflightBytes();
     }
@@ -31,7 +31,7 @@ final class Inflight extends ByValue {
         bytes += requestBytes;
     }
 
-    /** Gives back every request that ends at {@code index} or before. */
+    /** Releases every request that ends at or before {@code index}. */
     void freeUpTo(long index) {
         Sent oldest = requests.peekFirst();
         while (oldest != null && oldest.lastIndex <= index) {

@@ -1,8 +1,8 @@
 package dev.pando.core;
 
 /**
- * Something that must never happen in Raft has happened: a fault in this program, in a peer's, or in what storage
- * brought back. Says what was known. The member must stop; its state is not to be used any more.
+ * Thrown when a Raft invariant is broken, because of a bug in this member or a peer, or bad data from storage. The
+ * message describes the state. The member must stop, and its state must not be used again.
  */
 public final class InvariantViolation extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -9,49 +9,52 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader keeps for as long as it leads. */
+/** The state of a leader during its term. */
 final class LeaderState extends RoleState {
-    /** Fixed for as long as the leadership lasts. */
+    /** The term of this leadership. */
     final long term;
 
-    /** The first entry of this term. Once it is committed, so is everything that earlier leaders committed (§3.6.2). */
+    /** The first index of this term. Once it is committed, so is everything earlier leaders committed (§3.6.2). */
     final long firstIndex;
 
-    /** The replicated time when it was elected. */
+    /** The replicated time at the election. */
     final long baseTimeMs;
 
-    /** Everyone that the log goes to: all other servers of the configuration, and removed ones until they know it. */
+    /** The replication targets: all other servers of the configuration, and removed ones until they are notified. */
     final SortedMap<MemberId, Progress> followers = new TreeMap<>();
 
-    /** Since the election. */
+    /** Ticks since the election. */
     long ticks;
 
-    /** Since heartbeats were last due. */
+    /** Ticks since heartbeats were last due. */
     int heartbeatElapsedTicks;
 
-    /** Of the read index protocol (§6.4): each batch of reads has a number of its own. Only grows. */
+    /** The current round of the read index protocol (§6.4). Each batch of reads gets its own. Never decreases. */
     long round;
 
-    /** Requests that belong to no round yet. */
+    /** Ids of read requests that are not yet assigned to a round. */
     final List<Long> newReads = new ArrayList<>();
 
-    /** Batches that wait for a quorum to answer, rising by round. */
+    /** Batches waiting for a quorum to respond, in round order. */
     final Deque<ReadBatch> readBatches = new ArrayDeque<>();
 
-    /** Leadership is being handed to this member (§3.10), null if it is not. */
+    /** The target of the leadership transfer in progress (§3.10), or null. */
     @Nullable MemberId transferTarget;
 
-    /** Since the transfer began. */
+    /** Ticks since the transfer began. */
     int transferTicks;
 
-    /** Somebody was told to campaign (§3.10). When that comes is not known; votes for it are given at once. */
+    /**
+     * Whether TimeoutNow was sent in this term (§3.10). It may arrive at any time, and that election ignores leader
+     * stickiness.
+     */
     boolean hasOrderedElection;
 
     /**
      * Reads that are served together.
      *
-     * @param round which a quorum has to answer
-     * @param index committed when the round was opened
+     * @param round the round that a quorum must respond to
+     * @param index the commit index when the round was opened
      */
     record ReadBatch(long round, long index, List<Long> requestIds) {}
 

@@ -5,7 +5,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
-/** The whole state of a member's rules. The protocols work on it and have none of their own. */
+/** The entire state of a member's Raft core. The protocol classes operate on it and keep no state of their own. */
 final class MemberState extends ByValue {
     final CoreOptions options;
     final long group;
@@ -19,16 +19,16 @@ final class MemberState extends ByValue {
     /** Replaced by {@link Roles} only. */
     RoleState role;
 
-    /** This member does not belong to the cluster any more, although its own log does not say so. */
+    /** Whether another member has reported this one as removed, although its own log may not show it. */
     boolean isToldOfRemoval;
 
     /**
-     * Up to where a snapshot that came in this term has shown what is committed, perhaps by a later leader than this term's,
-     * who then knows nothing of it; 0 if none came.
+     * The index of a snapshot received in this term, or 0. A later leader may have committed the entries it covers
+     * without the knowledge of this term's leader.
      */
     long installedIndex;
 
-    /** This member has acknowledged entries up to here that it does not have; 0 if it keeps its word. */
+    /** The index up to which this member acknowledged entries that it no longer has, or 0 if none are lost. */
     long lackingIndex;
 
     MemberState(
@@ -42,10 +42,10 @@ final class MemberState extends ByValue {
         timer = new ElectionTimer(options.electionTicks(), random);
         outbox = new Outbox();
         role = new FollowerState();
-        installedIndex = stored.snapshot().index(); // it may have come in this term
+        installedIndex = stored.snapshot().index(); // the snapshot may have arrived in this term
         if (hardState.term() < log.lastTerm()) {
-            throw new InvariantViolation("The term was lost: the log ends with an entry of term " + log.lastTerm()
-                    + ", but " + hardState + " is what was stored.");
+            throw new InvariantViolation("The stored term is out of date: the log ends with an entry of term " + log.lastTerm()
+                    + ", but the stored state is " + hardState + ".");
         }
     }
 
@@ -82,7 +82,7 @@ final class MemberState extends ByValue {
         return log.configuration();
     }
 
-    /** The one in effect: the last in the log, committed or not (§4.1). */
+    /** Returns the configuration in effect: the last one in the log, committed or not (§4.1). */
     Configuration configuration() {
         return log.configuration().configuration();
     }
@@ -95,7 +95,7 @@ final class MemberState extends ByValue {
         return role instanceof LeaderState leader ? leader : null;
     }
 
-    /** Who leads, as far as is known. */
+    /** Returns the current leader, or null if it is unknown. */
     @Nullable MemberId leader() {
         if (role instanceof LeaderState) {
             return self;

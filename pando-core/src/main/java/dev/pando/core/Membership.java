@@ -11,9 +11,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of the membership: of one voter in a step (§4.1), of several through joint consensus (§4.3), learners first
- * (§4.2.1). Every configuration passes {@link #obstacle}, whoever wants it, but for C_new, which only ends what C_old,new
- * began.
+ * Handles membership changes: one voter in a single step (§4.1), several through joint consensus (§4.3), with new
+ * members starting as learners (§4.2.1). Every new configuration must pass {@link #obstacle}, except C_new, which only
+ * completes the change that C_old,new began.
  */
 final class Membership {
     private final MemberState state;
@@ -45,13 +45,13 @@ final class Membership {
     private void whenLeading(long requestId, Function<LeaderState, @Nullable Obstacle> attempt) {
         LeaderState leader = state.leading();
         Obstacle obstacle =
-                leader == null ? new Obstacle(Reason.NOT_LEADER, "This member does not lead.") : attempt.apply(leader);
+                leader == null ? new Obstacle(Reason.NOT_LEADER, "This member is not the leader.") : attempt.apply(leader);
         if (obstacle != null) {
             state.outbox.refuse(state, requestId, obstacle.reason(), obstacle.detail());
         }
     }
 
-    /** The first entry of an empty log. There is no leader yet who could append it: the founder makes itself one. */
+    /** Bootstraps a cluster. No leader exists yet to append the first entry, so this member elects itself. */
     void onFound(Event.Found event) {
         Configuration initial = event.initial();
         boolean isUnused = state.log.lastIndex() == 0
@@ -63,13 +63,13 @@ final class Membership {
             elections.found(event.requestId(), initial);
         } else {
             String detail = isUnused
-                    ? "A cluster is founded by one member, as its only voter."
-                    : "This member belongs to a cluster already.";
+                    ? "A cluster must be bootstrapped with this member as its only voter."
+                    : "This member already belongs to a cluster.";
             state.outbox.refuse(state, event.requestId(), Reason.IMPOSSIBLE, detail);
         }
     }
 
-    /** Makes the change, or says that it is there already; otherwise tells what stands against it. */
+    /** Starts the change, or reports that it is already in effect. Returns the reason if it cannot be made. */
     private @Nullable Obstacle change(LeaderState leader, Event.Reconfigure event) {
         ConfigurationAt current = state.configurationAt();
         Reconfiguration wanted = event.reconfiguration();
@@ -82,13 +82,13 @@ final class Membership {
         Configuration settled = current.configuration().settled();
         Target target = Target.of(settled, wanted.changes(), state.log::wasRemoved);
         if (target.nonsense() == null && target.configuration().equals(settled)) {
-            answer(event.requestId(), current); // also if it was asked for again, and based on the one before
+            answer(event.requestId(), current); // also for a retry that is based on the previous configuration
             return null;
         }
         if (wanted.basedOn() != 0 && wanted.basedOn() != current.index()) {
             return new Obstacle(
                     Reason.STALE_CONFIGURATION,
-                    "The current configuration is at " + current.index() + ", not at " + wanted.basedOn() + ".");
+                    "The current configuration is at index " + current.index() + ", but the change was based on index " + wanted.basedOn() + ".");
         }
         Obstacle obstacle = obstacle(leader);
         if (obstacle == null) {
@@ -97,7 +97,7 @@ final class Membership {
         return obstacle;
     }
 
-    /** No voter comes or goes, so this is a single step; that the member is there is for whoever asks to see. */
+    /** Changes an address in a single step, as no voter changes. The caller verifies that the member is reachable. */
     private @Nullable Obstacle readdress(LeaderState leader, Event.Readdress event) {
         Configuration current = state.configuration();
         Server moved = event.moved();
@@ -121,7 +121,7 @@ final class Membership {
         return null;
     }
 
-    /** No voter comes or goes. Whoever gets the log must know what may stand in it from here on. */
+    /** Raises the protocol level. No voter changes, but every member that receives the log must support the level. */
     private @Nullable Obstacle raiseLevel(LeaderState leader, Event.RaiseLevel event) {
         Configuration current = state.configuration();
         if (event.level() <= current.level()) {
@@ -135,11 +135,11 @@ final class Membership {
         if (obstacle != null) {
             return obstacle;
         }
-        for (Progress follower : leader.followers.values()) { // also who is still being told of its removal
+        for (Progress follower : leader.followers.values()) { // includes removed members still being notified
             if (!event.knownBy().contains(follower.member) || !answering.answers(follower)) {
                 return new Obstacle(
                         Reason.UNREACHABLE,
-                        "Member " + follower.member.brief() + " has not said lately that it knows protocol level "
+                        "Member " + follower.member.brief() + " has not recently confirmed that it supports protocol level "
                                 + event.level() + ".");
             }
         }
@@ -148,7 +148,7 @@ final class Membership {
         return null;
     }
 
-    /** Takes the first step to what is wanted, and answers; the one that follows a joint one is not asked for. */
+    /** Appends the first configuration on the way to the target. After a joint one, C_new follows automatically. */
     private @Nullable Obstacle step(LeaderState leader, Event.Reconfigure event, Target target) {
         if (target.nonsense() != null) {
             return new Obstacle(Reason.IMPOSSIBLE, target.nonsense());
@@ -174,7 +174,7 @@ final class Membership {
     }
 
     private static Obstacle handingOver() {
-        return new Obstacle(Reason.TRANSFERRING, "Leadership is being handed over.");
+        return new Obstacle(Reason.TRANSFERRING, "A leadership transfer is in progress.");
     }
 
     private static Obstacle notReady() {
@@ -182,9 +182,9 @@ final class Membership {
     }
 
     /**
-     * What stands against any change now: the own term's barrier (§4.1 and its erratum of 2015: without it two
-     * leaders could build on different configurations and commit with disjoint majorities), and one change at a time,
-     * which in joint consensus is over with C_new (§4.3).
+     * Returns why no change may start now, or null. The leader must first commit an entry of its own term (§4.1 and its
+     * 2015 erratum: otherwise two leaders could build on different configurations and commit with disjoint majorities).
+     * Also, only one change runs at a time; in joint consensus it ends with C_new (§4.3).
      */
     private @Nullable Obstacle obstacle(LeaderState leader) {
         if (!commitment.hasCommittedInTerm(leader)) {
@@ -193,16 +193,16 @@ final class Membership {
         ConfigurationAt current = state.configurationAt();
         if (current.index() > state.log.commitIndex()) {
             return new Obstacle(
-                    Reason.CHANGE_PENDING, "The configuration at " + current.index() + " is not committed yet.");
+                    Reason.CHANGE_PENDING, "Another membership change is in progress: the configuration at index " + current.index() + " is not committed yet.");
         }
         if (current.configuration().isJoint()) {
             return new Obstacle(
-                    Reason.CHANGE_PENDING, "The joint configuration at " + current.index() + " is not left yet.");
+                    Reason.CHANGE_PENDING, "Another membership change is in progress: the joint configuration at index " + current.index() + " is still in effect.");
         }
         return null;
     }
 
-    /** What the leader does by itself: whatever goes on without anybody asking for it. */
+    /** Makes the changes that need no request: leaves joint consensus and promotes learners. */
     void proceed(LeaderState leader) {
         if (leader.transferTarget == null) {
             leaveJoint(leader);
@@ -211,8 +211,8 @@ final class Membership {
     }
 
     /**
-     * §4.3: once C_old,new is committed, C_new follows. Before that, somebody else could be elected by a majority of C_old
-     * alone who has never heard of C_old,new. A leader that finds one in its log waits for its own term's barrier too.
+     * Appends C_new once C_old,new is committed (§4.3). Until then, a majority of C_old alone could elect a leader that
+     * has never seen C_old,new. A leader that inherits a joint configuration first commits an entry of its term.
      */
     private void leaveJoint(LeaderState leader) {
         ConfigurationAt current = state.configurationAt();
@@ -224,8 +224,8 @@ final class Membership {
     }
 
     /**
-     * §4.2.1: makes a voter of a learner that has caught up, after an acknowledgement in this leader's term, and lately:
-     * one that is not there could cost the quorum.
+     * Promotes a learner that has caught up (§4.2.1). It must have acknowledged recently and in this leader's term,
+     * because an absent voter could cost the quorum.
      */
     private void promoteLearners(LeaderState leader) {
         for (Server learner : state.configuration().learners()) {
@@ -241,9 +241,9 @@ final class Membership {
     }
 
     /**
-     * A server that campaigns, or inquires, although it was removed has not heard of that: it was away when the others were
-     * told, and would go on asking for ever. Whoever it asks tells it. It may know none of those who lead by now, and its
-     * term may be above theirs, so that it would take no entries from them.
+     * Tells a removed server that sent a vote request or an inquiry about its removal. It was offline at the time and
+     * would otherwise ask forever. Any member sends the notice, because the server may not know the current leader, and
+     * its term may be so high that it would reject the leader's entries.
      */
     void tellOfRemoval(MemberId asking) {
         if (state.log.wasRemoved(asking)) {
@@ -252,7 +252,7 @@ final class Membership {
         }
     }
 
-    /** Forgets removed members who do not answer, two election timeouts after their removal was committed. */
+    /** Stops tracking unresponsive removed members two election timeouts after their removal was committed. */
     void tick(LeaderState leader) {
         for (Progress progress : leader.followers.values()) {
             if (progress.removalIndex != 0 && progress.removalIndex <= state.log.commitIndex()) {
@@ -262,7 +262,7 @@ final class Membership {
         leader.followers.values().removeIf(p -> p.removedTicks > 2 * state.options.electionTicks());
     }
 
-    /** §4.2.2: whether this leader is no voter any more, by a configuration that is committed. */
+    /** Returns whether a committed configuration has made this leader a non-voter or removed it (§4.2.2). */
     boolean isRemoved() {
         return !state.isVoter() && state.configurationAt().index() <= state.log.commitIndex();
     }

@@ -3,8 +3,8 @@ package dev.pando.core;
 import dev.pando.core.Outcome.Reason;
 
 /**
- * Why something can't be done.
+ * The reason why a request cannot be carried out.
  *
- * @param detail one sentence for a person
+ * @param detail a human-readable explanation
  */
 record Obstacle(Reason reason, String detail) {}

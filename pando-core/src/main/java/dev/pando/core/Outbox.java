@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the next {@link Ready} will hold, as far as it is known already. */
+/** Collects the output for the next {@link Ready}. */
 final class Outbox extends ByValue {
     private final List<Message> messages = new ArrayList<>();
     private final List<Message> messagesAfterPersist = new ArrayList<>();
@@ -23,12 +23,12 @@ final class Outbox extends ByValue {
         return copy;
     }
 
-    /** Says something in the current term: at once if that term and the vote in it are durable, otherwise then. */
+    /** Sends a message of the current term: immediately if term and vote are durable, otherwise once they are. */
     void send(Ballot ballot, Message message) {
         (ballot.isDurable() ? messages : messagesAfterPersist).add(message);
     }
 
-    /** Says something that binds nobody: pre-votes and the answers to them. */
+    /** Sends a message that promises nothing and so need not wait for the disk: a pre-vote request or response. */
     void sendAtOnce(Message message) {
         messages.add(message);
     }
@@ -37,7 +37,7 @@ final class Outbox extends ByValue {
         loads.add(load);
     }
 
-    /** The last word of where a snapshot is counts. */
+    /** Requests a snapshot. The latest request replaces earlier ones. */
     void fetch(Ready.Fetch fetch) {
         fetches.clear();
         fetches.add(fetch);
@@ -79,7 +79,7 @@ final class Outbox extends ByValue {
 
     @Override
     @Nullable Object[] values() {
-        // Refusals hold an enum, whose hash is its identity; their text is the same in every run.
+        // Rejections hold an enum, whose hash is identity-based; their text is the same in every run.
         return new Object[] {messages, messagesAfterPersist, loads, fetches, outcomes.toString()};
     }
 }

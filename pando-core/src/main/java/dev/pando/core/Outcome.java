@@ -3,22 +3,22 @@ package dev.pando.core;
 import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to an {@link Event} that carries a request id. */
+/** The result of an {@link Event} that carries a request id. */
 public sealed interface Outcome {
     long requestId();
 
-    /** The proposals have the indexes from {@code firstIndex} on in this leader's log. They may still be replaced. */
+    /** The entries were appended to the leader's log from {@code firstIndex} on. They may still be overwritten. */
     record Proposed(long requestId, long firstIndex, long term) implements Outcome {}
 
-    /** Whoever has applied up to {@code index} may serve the read: it is linearizable (§6.4). */
+    /** A read is linearizable on any member that has applied the log up to {@code index} (§6.4). */
     record ReadIndex(long requestId, long index) implements Outcome {}
 
     /**
-     * The change has been appended; it has come about when {@code index} commits with this {@code term}, or, where that is
-     * joint, when a configuration after it that is not joint does. An index of a configuration that was there before says
-     * that there was nothing to change; where the log was dropped beyond it, the term is that of the log's base.
+     * The change was appended. It is complete when {@code index} commits with this {@code term} or, for a joint
+     * configuration, when a later non-joint one commits. If nothing had to change, {@code index} is that of the
+     * existing configuration; if that entry was compacted, {@code term} is the term of the log's base.
      *
-     * @param isJoint whether the entry at {@code index} is C_old,new; the leader appends C_new by itself (§4.3)
+     * @param isJoint whether the entry at {@code index} is C_old,new; the leader appends C_new automatically (§4.3)
      */
     record Reconfiguring(long requestId, long index, long term, boolean isJoint) implements Outcome {}
 
@@ -26,32 +26,34 @@ public sealed interface Outcome {
     record Transferring(long requestId, MemberId target) implements Outcome {}
 
     /**
-     * Nothing was done, and nothing will be.
+     * The request was rejected and will not take effect.
      *
-     * @param leader who may know better, where known
-     * @param detail one sentence for a person
+     * @param leader the current leader, if known
+     * @param detail a human-readable explanation
      */
     record Refused(long requestId, Reason reason, @Nullable MemberId leader, String detail) implements Outcome {}
 
-    /** Why a request was refused. */
+    /** Why a request was rejected. */
     enum Reason {
-        /** Somebody else leads, or nobody. */
+        /** This member is not the leader. */
         NOT_LEADER,
-        /** The leader has not yet committed an entry of its own term (§4.1, §6.4). Ask again. */
+        /**
+         * The leader is not ready, for example because it has not committed an entry of its term (§4.1, §6.4). Retry.
+         */
         NOT_READY,
-        /** Too much is uncommitted. Ask again. */
+        /** Too many bytes are uncommitted. Retry. */
         BUSY,
-        /** Leadership is being handed over (§3.10). Ask again. */
+        /** A leadership transfer is in progress (§3.10). Retry. */
         TRANSFERRING,
-        /** Another change of the membership has not committed (§4.1). Ask again. */
+        /** Another membership change has not committed yet (§4.1). Retry. */
         CHANGE_PENDING,
-        /** Whoever has to take part has not been heard from lately. Ask again when it is back. */
+        /** A member that must take part has not responded recently. Retry when it is back. */
         UNREACHABLE,
-        /** The configuration that the change was made from is not the current one. */
+        /** The change was based on a configuration that is no longer current. */
         STALE_CONFIGURATION,
-        /** The members that answer would be no quorum. Possible once others answer, or if it is forced. */
+        /** The responsive members would not form a quorum. Retry once more members respond, or force the change. */
         WOULD_LOSE_QUORUM,
-        /** The change makes no sense for the current configuration; asking again won't help. */
+        /** The request is invalid for the current configuration. Retrying does not help. */
         IMPOSSIBLE
     }
 }

@@ -3,68 +3,73 @@ package dev.pando.core;
 import dev.pando.core.membership.MemberId;
 
 /**
- * What a leader knows of one follower (figure 3.1: nextIndex, matchIndex), and what it has sent ahead of that.
+ * A leader's replication state for one follower: nextIndex and matchIndex (figure 3.1), and the requests in flight.
  *
- * <p>A <em>probe</em> sends one request and waits: where the logs agree is not known, or what was sent may be lost. A
- * <em>pipeline</em> sends on without waiting, within bounds. Any success makes a pipeline of a probe; a rejection or a
- * broken connection makes a probe again.
+ * <p>In <em>probe</em> mode the leader sends one request and waits, because it does not know where the logs match or
+ * earlier requests may be lost. In <em>pipeline</em> mode it sends without waiting, within limits. Any success switches
+ * to pipeline mode; a rejection or a broken connection switches back.
  */
 final class Progress extends ByValue {
     final MemberId member;
 
-    /** Valid in both states: the index that the next request begins with. Above {@link #matchIndex}. */
+    /** The first index of the next request, in both modes. Always above {@link #matchIndex}. */
     long nextIndex;
 
-    /** Durable there and the same as here, by an acknowledgement of this term. Only grows; no hint ever moves it. */
+    /** The highest index acknowledged in this term as durable and matching. Never decreases; hints never change it. */
     long matchIndex;
 
     boolean isPipeline;
 
-    /** In a probe: it has been sent, and nothing but heartbeats goes before it is answered. */
+    /** In probe mode: the probe was sent, and only heartbeats are sent until the follower responds. */
     boolean isAwaiting;
 
-    /** In a pipeline: what has been sent and not been answered. Empty in a probe. */
+    /** In pipeline mode: the unacknowledged requests. Empty in probe mode. */
     final Inflight inflight;
 
-    /** The position that a {@link Ready.Load} was asked for, 0 for none. Nothing else with entries goes meanwhile. */
+    /** The first index of the pending {@link Ready.Load}, or 0. No other entries are sent meanwhile. */
     long loadingFrom;
 
-    /** What was asked for could not be read; the next heartbeat asks again. */
+    /** Whether the pending load failed. The next heartbeat retries it. */
     boolean hasLoadFailed;
 
-    /** The next {@link Ready} says something to this follower, whatever else. */
+    /** Whether the next {@link Ready} must send this follower a request, even an empty one. */
     boolean isHeartbeatDue;
 
-    /** The highest commit index that it was sent. Only grows. */
+    /** The highest commit index sent to the follower. Never decreases. */
     long sentCommitIndex;
 
-    /** The highest round that it has answered (§6.4). Only grows. */
+    /** The highest read round that the follower has responded to (§6.4). Never decreases. */
     long answeredRound;
 
-    /** Since it was last heard from, or since the leader was elected or it was added. */
+    /** Ticks since the follower's last response, or since the leader was elected or the follower was added. */
     int silentTicks;
 
-    /** It has been heard from in this term. Never taken back. */
+    /** Whether the follower has responded in this term. Never reset. */
     boolean hasAnswered;
 
     final CatchUp catchUp;
 
-    /** The configuration that removed it, 0 for none. */
+    /** The index of the configuration that removed the follower, or 0. */
     long removalIndex;
 
-    /** From this round on every request has told it of its removal and that this is committed; 0 for none. */
+    /** The round from which every request has carried the follower's committed removal, or 0. */
     long farewellRound;
 
-    /** Since its removal was committed. */
+    /** Ticks since the follower's removal was committed. */
     int removedTicks;
 
-    /** It has refused what it had acknowledged. From this round on that would be no late answer any more; 0 for none. */
+    /**
+     * Set when the follower rejects an index it had acknowledged: the round from which such a rejection cannot be a
+     * delayed response. 0 if there was no such rejection.
+     */
     long doubtRound;
 
-    /** What it had acknowledged when that round was opened; of what it has acknowledged since, a late answer may be. */
+    /** The match index when that round was opened. A rejection of a later index may still be a delayed response. */
     long doubtIndex;
 
-    /** It lacks what it had acknowledged. Never taken back: another leader may find nothing wrong. */
+    /**
+     * Whether the follower has lost entries that it acknowledged. Never reset, though a later leader may not notice.
+     */
     boolean isLacking;
 
     Progress(MemberId member, long nextIndex) {
@@ -101,12 +106,12 @@ final class Progress extends ByValue {
         return new Progress(this);
     }
 
-    /** Whether a request with entries may go now. */
+    /** Returns whether a request with entries may be sent now. */
     boolean hasRoom(CoreOptions options) {
         return loadingFrom == 0 && (isPipeline ? inflight.hasRoom(options) : !isAwaiting);
     }
 
-    /** A request has gone; it ends at {@code lastIndex}. */
+    /** Records that a request ending at {@code lastIndex} was sent. */
     void sent(long lastIndex, long bytes, long commitIndex) {
         if (!isPipeline) {
             isAwaiting = true;
@@ -118,17 +123,17 @@ final class Progress extends ByValue {
         sentCommitIndex = Math.max(sentCommitIndex, Math.min(commitIndex, lastIndex));
     }
 
-    /** Whether the next entry that it needs was dropped. */
+    /** Returns whether the next entry that the follower needs was compacted. */
     boolean needsSnapshot(long baseIndex) {
         return nextIndex <= baseIndex;
     }
 
-    /** Whether it has all that the leader has dropped, and can be relied on. */
+    /** Returns whether the follower is healthy and has everything that the leader has compacted. */
     boolean mayGiveSnapshot(long baseIndex, CoreOptions options) {
         return isPipeline && matchIndex >= baseIndex && removalIndex == 0 && !isLacking && !isSilent(options);
     }
 
-    /** What is under way to it is given up, and it is spoken to at once. */
+    /** Abandons the requests in flight, so that a probe is sent immediately. */
     void giveUpUnderWay() {
         isPipeline = false;
         isAwaiting = false;
@@ -136,13 +141,13 @@ final class Progress extends ByValue {
         stopLoading();
     }
 
-    /** It was told to fetch a snapshot, and asked again whether it has what comes before the log. */
+    /** Records that the follower was told to fetch a snapshot and was probed at the log's base. */
     void toldToFetch() {
         isAwaiting = true;
         isHeartbeatDue = false;
     }
 
-    /** Whether it was not heard from within an election timeout. */
+    /** Returns whether the follower has not responded within an election timeout. */
     boolean isSilent(CoreOptions options) {
         return silentTicks >= options.electionTicks();
     }
@@ -153,7 +158,7 @@ final class Progress extends ByValue {
         answeredRound = Math.max(answeredRound, round);
     }
 
-    /** Everything up to {@code index} is durable there. */
+    /** Records that the follower's log is durable up to {@code index}. */
     void accepted(long index) {
         matchIndex = Math.max(matchIndex, index);
         isPipeline = true;
@@ -171,7 +176,7 @@ final class Progress extends ByValue {
         nextIndex = Math.max(index, matchIndex + 1);
     }
 
-    /** What was sent may be lost; nothing but heartbeats goes before it answers again. */
+    /** Records that requests may have been lost. Only heartbeats are sent until the follower responds. */
     void lost() {
         if (isPipeline) {
             probeFrom(matchIndex + 1);
@@ -180,7 +185,7 @@ final class Progress extends ByValue {
         isAwaiting = true;
     }
 
-    /** The position has changed, or what was loaded has come: a late answer is ignored. */
+    /** Ends the pending load because it completed or the position changed. A late result is ignored. */
     void stopLoading() {
         loadingFrom = 0;
         hasLoadFailed = false;

@@ -18,13 +18,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of Raft for one member of one group: events go in, a {@link Ready} comes out. It knows no thread, clock,
- * disk or network, and does the same whenever it is given the same. Not thread-safe: one loop owns it.
+ * The Raft state machine for one member of one group: events go in and a {@link Ready} comes out. It is deterministic
+ * and uses no threads, clock, disk or network. Not thread-safe: one event loop owns it.
  *
- * <p>Any number of events may be stepped before one {@link #ready()}; what they have in common is then done once. The
- * runtime carries out each {@code Ready}, in order, and steps what came of it. An {@link InvariantViolation} ends it.
+ * <p>Any number of events may be stepped before a call to {@link #ready()}, which batches their output. The runtime
+ * processes each {@code Ready} in order and steps the resulting events. After an {@link InvariantViolation} the core
+ * must not be used again.
  *
- * <p>This class only sends each event to the protocol that it is for.
+ * <p>This class only dispatches each event to the class that implements its part of the protocol.
  */
 public final class RaftCore {
     private final MemberState state;
@@ -39,15 +40,15 @@ public final class RaftCore {
     private final Transfers transfers;
 
     /**
-     * Starts as a follower (§3.3), with what was found on disk.
+     * Starts as a follower (§3.3) from the state recovered from disk.
      *
-     * @param options the same for as long as the member runs
-     * @param group whose entries these are; part of their checksums
+     * @param options the settings, fixed while the member runs
+     * @param group the id of the Raft group, which is part of each entry's checksum
      * @param self this member
-     * @param hardState what was stored, {@link HardState#INITIAL} at first
-     * @param stored what was stored, {@link StoredLog#EMPTY} at first
-     * @param randomSeed different for each member, or they would campaign in step
-     * @throws InvariantViolation if what was stored can't be
+     * @param hardState the stored term and vote; {@link HardState#INITIAL} for a new member
+     * @param stored the stored log; {@link StoredLog#EMPTY} for a new member
+     * @param randomSeed must differ between members, or their elections would keep colliding
+     * @throws InvariantViolation if the stored state is inconsistent
      */
     public RaftCore(
             CoreOptions options, long group, MemberId self, HardState hardState, StoredLog stored, long randomSeed) {
@@ -67,20 +68,20 @@ public final class RaftCore {
         transfers = new Transfers(state);
     }
 
-    /** A second one in the same state, independent of this one. */
+    /** Returns an independent copy in the same state. */
     public RaftCore copy() {
         return new RaftCore(state.copy());
     }
 
     /**
-     * A copy whose random numbers begin anew and whose election timer starts now. Otherwise states would differ in how
-     * often a timeout was drawn, and there would be no end of them for whoever explores them all.
+     * Returns a copy with a reseeded random source and a restarted election timer. This keeps the state space finite
+     * for a model checker: states would otherwise differ in how many timeouts had been generated.
      */
     public RaftCore copyWithTimerStarted(long randomSeed) {
         return new RaftCore(state.copyWithTimerStarted(randomSeed));
     }
 
-    /** Takes one event into account. What is to be done about it comes with the next {@link #ready()}. */
+    /** Processes one event. Its output is part of the next {@link #ready()}. */
     public void step(Event event) {
         if (event instanceof Event.Received received) {
             receive(received.message());
@@ -166,7 +167,7 @@ public final class RaftCore {
         advance(leader);
     }
 
-    /** More may be durable on a quorum: commit it, and do what waited for that. */
+    /** Commits what is now durable on a quorum and continues the work that waited for it. */
     private void advance(LeaderState leader) {
         commitment.advance(leader);
         if (membership.isRemoved()) {
@@ -176,7 +177,9 @@ public final class RaftCore {
         }
     }
 
-    /** §4.2.2: the leader's own removal is committed. It says so, names a successor, and speaks no more. */
+    /**
+     * Steps down once the leader's own removal is committed, after announcing that and picking a successor (§4.2.2).
+     */
     private void resign(LeaderState leader) {
         replication.sendAll(leader);
         transfers.orderFurthest(leader);
@@ -209,7 +212,7 @@ public final class RaftCore {
         membership.proceed(leader);
     }
 
-    /** Whether {@link #ready()} would hold anything. */
+    /** Returns whether {@link #ready()} has any output. */
     public boolean hasReady() {
         LeaderState leader = state.leading();
         return !state.outbox.isEmpty()
@@ -219,7 +222,7 @@ public final class RaftCore {
                 || (leader != null && (!leader.newReads.isEmpty() || replication.hasWork(leader)));
     }
 
-    /** What has come together since the last call. It is given out once. */
+    /** Returns the output accumulated since the last call. Each output is returned only once. */
     public Ready ready() {
         LeaderState leader = state.leading();
         state.log.evict(leader == null ? state.log.lastIndex() : replication.acknowledgedIndex(leader));
@@ -247,102 +250,105 @@ public final class RaftCore {
         return isListener ? Role.LEARNER : Role.FOLLOWER;
     }
 
-    /** The latest term that this member has seen; perhaps not durable yet. */
+    /** Returns the latest term that this member has seen, which may not be durable yet. */
     public long term() {
         return state.term();
     }
 
-    /** Who leads in this term, this member perhaps; null as long as it is not known. */
+    /** Returns the leader of this term, possibly this member, or null while it is unknown. */
     public @Nullable MemberId leader() {
         return state.leader();
     }
 
-    /** Up to where the log is known to be committed. Never falls. */
+    /** Returns the highest index known to be committed. Never decreases. */
     public long commitIndex() {
         return state.log.commitIndex();
     }
 
-    /** Before the first entry that is still in this member's log, 0 as long as nothing was dropped (§5.1). */
+    /** Returns the index before the first entry still in the log, or 0 if nothing was compacted (§5.1). */
     public long baseIndex() {
         return state.log.baseIndex();
     }
 
-    /** The last entry of this member's log, durable or not; 0 for an empty log. */
+    /** Returns the index of the last entry, durable or not, or 0 for an empty log. */
     public long lastIndex() {
         return state.log.lastIndex();
     }
 
-    /** Up to where this member's log is durable. */
+    /** Returns the index up to which this member's log is durable. */
     public long durableIndex() {
         return state.log.durableIndex();
     }
 
-    /** The term of an entry of this member's log, or at its base; 0 at index 0. Not known before that. */
+    /** Returns the term at an index from the log's base to its last entry; 0 at index 0. */
     public long termAt(long index) {
         return state.log.termAt(index);
     }
 
-    /** Whether this member's log has an entry of this term there. What was dropped was committed, and is taken to be that. */
+    /** Returns whether the log has an entry with this index and term. Compacted entries are committed and so match. */
     public boolean matches(long index, long term) {
         return state.log.matches(index, term);
     }
 
-    /** The configuration in effect: the last in the log, committed or not (§4.1). */
+    /** Returns the configuration in effect: the last one in the log, committed or not (§4.1). */
     public ConfigurationAt configuration() {
         return state.log.configuration();
     }
 
-    /** The last configuration that is known to be committed. */
+    /** Returns the last configuration known to be committed. */
     public ConfigurationAt committedConfiguration() {
         return state.log.committedConfiguration();
     }
 
     /**
-     * Whether another one has said that this member was removed, by a configuration that is committed and newer than those
-     * that are known here to be. It campaigns no more.
+     * Returns whether another member has reported this one as removed, by a committed configuration newer than any
+     * known here to be committed. This member then starts no more elections.
      */
     public boolean isToldOfRemoval() {
         return state.isToldOfRemoval;
     }
 
     /**
-     * Up to where this member has acknowledged entries that it does not have, by the leader's word; 0 if it keeps its own. It
-     * must not take part any more: entries may be committed because it said that it has them.
+     * Returns the index up to which, according to the leader, this member acknowledged entries that it no longer has,
+     * or 0. Such a member must stop participating: entries may have been committed on its acknowledgement.
      */
     public long lackingIndex() {
         return state.lackingIndex;
     }
 
     /**
-     * Who may belong to the cluster by what this member knows, itself included, sorted by id: a configuration that is not committed may
-     * be undone, and then those that it removes do. Each server is as the last configuration has it.
+     * Returns all servers that may belong to the cluster, including this one, sorted by id and with their latest
+     * addresses. Servers removed by an uncommitted configuration are included, because it may be truncated.
      */
     public List<Server> acquaintances() {
         return state.log.servers();
     }
 
-    /** How many of the {@link #acquaintances} may be voters. */
+    /** Returns how many of the {@link #acquaintances} may be voters. */
     public int possibleVoters() {
         return (int) state.log.servers().stream()
                 .filter(server -> state.log.mayVote(server.id()))
                 .count();
     }
 
-    /** Whether a server belonged to the cluster once, and does no more, by what is known here to be committed. */
+    /** Returns whether a configuration known here to be committed has removed the server. */
     public boolean wasRemoved(MemberId server) {
         return state.log.wasRemoved(server);
     }
 
-    /** Whether this member leads and has committed an entry of its term: reads and changes of the membership work. */
+    /**
+     * Returns whether this member is the leader and has committed an entry of its term, as reads and membership changes
+     * require.
+     */
     public boolean hasCommittedInTerm() {
         LeaderState leader = state.leading();
         return leader != null && commitment.hasCommittedInTerm(leader);
     }
 
     /**
-     * Whether a round of {@link Event.Read} that a quorum has answered keeps everybody else from being elected for an election
-     * timeout (§6.4.1): this member leads, has committed an entry of its term, is a voter by the configuration in effect, and has
-     * told nobody in this term to campaign.
+     * Returns whether a quorum's response to an {@link Event.Read} round prevents the election of another member for an
+     * election timeout (§6.4.1). That holds if this member is the leader, has committed an entry of its term, is a
+     * voter in the current configuration, and has not sent TimeoutNow in this term.
      */
     public boolean mayHoldLease() {
         LeaderState leader = state.leading();
@@ -350,8 +356,8 @@ public final class RaftCore {
     }
 
     /**
-     * Whether, as far as this member knows, an append would be committed: it leads and has heard from a quorum within
-     * an election timeout, or it has heard from a leader within one.
+     * Returns whether an append is expected to commit: within the last election timeout this member has heard from a
+     * quorum if it is the leader, or from the leader if it is not.
      */
     public boolean canCommit() {
         LeaderState leader = state.leading();
@@ -360,27 +366,30 @@ public final class RaftCore {
                 : state.leader() != null && state.timer.hasHeardFromLeader();
     }
 
-    /** Replicated time in milliseconds: on a leader now, elsewhere that of the last entry, which may yet be cut. */
+    /**
+     * Returns the replicated time in milliseconds: the current time on the leader, and elsewhere the time of the last
+     * entry, which may still be truncated.
+     */
     public long replicatedTimeMs() {
         LeaderState leader = state.leading();
         return leader != null ? appending.timeMs(leader) : state.log.lastTimeMs();
     }
 
     /**
-     * The replicated time of this log's last entry, in milliseconds. Falls only where that is cut: what was never committed says
-     * nothing of how late it is.
+     * Returns the replicated time of the last entry in milliseconds. It can decrease after a truncation, because an
+     * uncommitted entry proves nothing about the time.
      */
     public long lastTimeMs() {
         return state.log.lastTimeMs();
     }
 
-    /** Who leadership is being handed to (§3.10), null if it is not, or this member does not lead. */
+    /** Returns the target of this leader's leadership transfer (§3.10), or null if none is in progress. */
     public @Nullable MemberId transferTarget() {
         LeaderState leader = state.leading();
         return leader == null ? null : leader.transferTarget;
     }
 
-    /** How the others are doing, sorted by id; empty unless this member leads. */
+    /** Returns the status of the other members, sorted by id; empty unless this member is the leader. */
     public List<FollowerStatus> followers() {
         LeaderState leader = state.leading();
         return leader == null
@@ -390,7 +399,7 @@ public final class RaftCore {
                         .toList();
     }
 
-    /** By the value of the entire state. */
+    /** Compares the entire state by value. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof RaftCore that && state.equals(that.state);

@@ -14,11 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the rules know of their own log: all terms, the newest entries, and how far it is durable and committed. The
- * entries themselves are on disk, where the runtime puts them on this class's word.
+ * The core's view of its log: the term of every entry, a cache of the newest entries, and the durable and commit
+ * indexes. The runtime stores the entries on disk as this class requests.
  */
 final class RaftLog extends ByValue {
-    /** So small a part of the cache is for entries that everybody has: a new leader may have to send some of them again. */
+    /** Entries that all followers have get 1/32 of the cache: a new leader may have to resend some of them. */
     private static final int UNNEEDED_SHARE = 32;
 
     private final CoreOptions options;
@@ -27,37 +27,40 @@ final class RaftLog extends ByValue {
     private final ConfigurationHistory configurations;
 
     /**
-     * Cuts that may not have reached the disk yet, and before them a restart perhaps. Rising by term; empty but for a moment
-     * after a change of leader or a snapshot that came.
+     * Truncations that may not have reached the disk yet, possibly preceded by a snapshot install. In term order. Empty
+     * except briefly after a leader change or a snapshot install.
      */
     private final List<Cut> cuts = new ArrayList<>();
 
-    /** Up to where this very log is durable. Falls only with a cut or a restart. Invariant: askedIndex or less. */
+    /**
+     * The index up to which the current log is durable; at most askedIndex. Decreases only on truncation or restart.
+     */
     private long durableIndex;
 
-    /** Up to where a {@link Ready.Persist} has asked for. Falls only with a cut. */
+    /** The last index requested in a {@link Ready.Persist}. Decreases only on truncation. */
     private long askedIndex;
 
-    /** The snapshot that takes the place of the log with the next {@link Ready.Persist}, null for none. */
+    /** The snapshot that replaces the log in the next {@link Ready.Persist}, or null. */
     private @Nullable SnapshotPoint restart;
 
-    /** From where the next {@link Ready.Persist} has to cut, 0 for not at all. */
+    /** The index from which the next {@link Ready.Persist} truncates, or 0. */
     private long truncateFrom;
 
-    /** Up to where the log is committed. Only grows; kept on disk as a hint. */
+    /** The commit index. Never decreases; stored on disk as a hint. */
     private long commitIndex;
 
-    /** Up to where the commit index has been given out in a {@link Ready}. Only grows. */
+    /** The commit index last reported in a {@link Ready}. Never decreases. */
     private long reportedIndex;
 
     /** The replicated time of the last entry. */
     private long lastTimeMs;
 
     /**
-     * What stood after {@code kept} was replaced, in {@code term}. At most one cut in a term; a restart keeps nothing.
+     * A truncation: the entries after {@code kept} were replaced in {@code term}. There is at most one per term. A
+     * restart from a snapshot keeps nothing.
      *
-     * @param next where the log goes on: whoever has written the log that it is now up to there, has made the cut before
-     * @param covered what is durable with the cut itself: what the snapshot of a restart covers
+     * @param next where the log continues; once the current log is written up to here, the truncation is on disk too
+     * @param covered the index that becomes durable with the truncation itself: the snapshot's, for a restart
      */
     private record Cut(long term, long kept, long next, long covered) {}
 
@@ -82,20 +85,20 @@ final class RaftLog extends ByValue {
         configurations.commit(commitIndex);
     }
 
-    /** What was dropped is covered by the snapshot, and the log goes on from what that covers. */
+    /** Checks that the snapshot covers the compacted prefix and that the log continues from the snapshot. */
     private void check(StoredLog stored) {
         SnapshotPoint snapshot = stored.snapshot();
         if (snapshot.index() < stored.baseIndex() || snapshot.index() > commitIndex) {
-            throw new InvariantViolation("The log begins after %d and is committed up to %d, but the snapshot is of %d."
+            throw new InvariantViolation("The log begins after index %d and is committed up to %d, but the snapshot is at index %d."
                     .formatted(stored.baseIndex(), commitIndex, snapshot.index()));
         }
         if (!matches(snapshot.index(), snapshot.term())) {
-            throw new InvariantViolation("The snapshot is of %d in term %d, but the log has term %d there."
+            throw new InvariantViolation("The snapshot ends at index %d with term %d, but the log has term %d there."
                     .formatted(snapshot.index(), snapshot.term(), termAt(snapshot.index())));
         }
         ConfigurationAt atSnapshot = configurations.committed(snapshot.index());
         if (snapshot.index() > 0 && !atSnapshot.equals(snapshot.configuration())) {
-            throw new InvariantViolation("The snapshot is of %d with %s, but the log has %s there."
+            throw new InvariantViolation("The snapshot at index %d has %s, but the log has %s there."
                     .formatted(snapshot.index(), snapshot.configuration(), atSnapshot));
         }
     }
@@ -119,7 +122,7 @@ final class RaftLog extends ByValue {
         return new RaftLog(this);
     }
 
-    /** The log begins after it; 0 as long as nothing was dropped. */
+    /** Returns the index before the first entry, or 0 if nothing was compacted. */
     long baseIndex() {
         return terms.baseIndex();
     }
@@ -137,14 +140,14 @@ final class RaftLog extends ByValue {
     }
 
     /**
-     * Whether the entry at {@code index} is there and has this term; by log matching (§3.5) it is then the same. Before the base
-     * it is taken to be.
+     * Returns whether the entry at {@code index} exists with this term, and so is the same entry by log matching
+     * (§3.5). Indexes before the base always match.
      */
     boolean matches(long index, long term) {
         return terms.matches(index, term);
     }
 
-    /** {@link TermRuns#lastIndexWithin}. */
+    /** See {@link TermRuns#lastIndexWithin}. */
     long lastIndexWithin(long index, long term) {
         return terms.lastIndexWithin(index, term);
     }
@@ -169,7 +172,7 @@ final class RaftLog extends ByValue {
         return configurations.committed(commitIndex);
     }
 
-    /** Of all configurations that may be in effect by now, each server as the last one has it. */
+    /** Returns the servers of all configurations that may be in effect, each with its latest address. */
     List<Server> servers() {
         return configurations.servers();
     }
@@ -178,12 +181,12 @@ final class RaftLog extends ByValue {
         return configurations.mayVote(id);
     }
 
-    /** Whether a server was in the cluster once, and is no more, by what is committed. */
+    /** Returns whether a committed configuration has removed the server. */
     boolean wasRemoved(MemberId id) {
         return configurations.wasRemoved(id);
     }
 
-    /** Bytes of the records that are not committed, where they are in memory. */
+    /** Returns the bytes of the uncommitted records that are in memory. */
     long uncommittedBytes() {
         return cache.bytesAfter(commitIndex);
     }
@@ -192,17 +195,17 @@ final class RaftLog extends ByValue {
         return cache.contains(index);
     }
 
-    /** Whether the entries from this one on are in memory, or could be if they are as large as those that are. */
+    /** Returns whether the entries from {@code from} on are cached, or would fit at the current mean entry size. */
     boolean wouldFitInMemory(long from) {
         return from >= cache.firstIndex() || (lastIndex() + 1 - from) * cache.meanBytes() <= options.cacheBytes();
     }
 
-    /** Entries that are in memory, from {@code from} on: as many as fit, but at least one. */
+    /** Returns cached entries starting at {@code from}: as many as fit in {@code maxBytes}, but at least one. */
     List<LogEntry> slice(long from, int maxBytes) {
         return cache.slice(from, cache.lastWithin(from, maxBytes));
     }
 
-    /** §5.4.1 in the short paper, §3.6.1: whether a log that ends so is at least as up to date as this one. */
+    /** Returns whether a log with this last entry is at least as up to date as this one (§3.6.1; paper §5.4.1). */
     boolean isUpToDate(long otherLastIndex, long otherLastTerm) {
         return otherLastTerm > lastTerm() || (otherLastTerm == lastTerm() && otherLastIndex >= lastIndex());
     }
@@ -228,13 +231,13 @@ final class RaftLog extends ByValue {
     }
 
     /**
-     * Drops {@code from} and everything after it, since an entry of the leader conflicts with the one at {@code from}.
+     * Removes the entries from {@code from} on, because the leader's entry at that index conflicts.
      *
-     * @param term the leader's
+     * @param term the leader's term
      */
     void truncate(long from, long term) {
         if (from <= commitIndex) {
-            throw new InvariantViolation("The leader of term %d conflicts at %d, but %d is committed here."
+            throw new InvariantViolation("The leader of term %d conflicts with this log at index %d, but the commit index is %d."
                     .formatted(term, from, commitIndex));
         }
         if (from <= askedIndex) {
@@ -249,10 +252,10 @@ final class RaftLog extends ByValue {
     }
 
     /**
-     * Takes note of what is durable. Entries may have been cut and replaced, even by the very same ones, since it was
-     * written: as long as a cut may still lie ahead of the disk, nothing beyond it counts.
+     * Records a completed write. Entries may have been truncated and replaced since, even by identical ones, so nothing
+     * beyond a truncation counts as durable until that truncation is known to be on disk.
      *
-     * @param hardTerm the term that is durable
+     * @param hardTerm the durable term
      */
     void persisted(long hardTerm, long index, long term) {
         boolean isOurs = matches(index, term);
@@ -271,8 +274,8 @@ final class RaftLog extends ByValue {
     }
 
     /**
-     * The log begins after {@code index} from now on: a snapshot that is durable covers what stood there. News of a log that a
-     * restart has replaced since is old.
+     * Moves the base to {@code index}, which a durable snapshot covers. Ignores a stale notice about a log that has
+     * since been replaced.
      */
     void compact(long index) {
         if (index <= baseIndex()) {
@@ -280,7 +283,7 @@ final class RaftLog extends ByValue {
         }
         if (index > Math.min(commitIndex, askedIndex)) {
             throw new InvariantViolation(
-                    "The log was dropped up to %d, but is committed up to %d, and written up to %d."
+                    "The log was compacted up to %d, but is only committed up to %d and written up to %d."
                             .formatted(index, commitIndex, askedIndex));
         }
         terms.compact(index);
@@ -291,18 +294,18 @@ final class RaftLog extends ByValue {
     }
 
     /**
-     * A snapshot takes the place of the whole log, of which nothing counts as durable until this does.
+     * Replaces the whole log with a snapshot. Nothing counts as durable until the replacement is.
      *
-     * @param term the current one
+     * @param term the current term
      */
     void restart(SnapshotPoint point, long term) {
         if (point.index() <= commitIndex || point.term() > term) {
-            throw new InvariantViolation("A snapshot up to %d of term %d comes to a log committed up to %d, in term %d."
+            throw new InvariantViolation("Cannot install a snapshot at index %d of term %d: the commit index is %d and the term %d."
                     .formatted(point.index(), point.term(), commitIndex, term));
         }
         restart = point;
         truncateFrom = 0;
-        cuts.clear(); // they are made before it
+        cuts.clear(); // they reach the disk before the restart
         cuts.add(new Cut(term, 0, point.index(), point.index()));
         durableIndex = 0;
         askedIndex = point.index();
@@ -327,12 +330,12 @@ final class RaftLog extends ByValue {
         return restart != null || askedIndex < lastIndex() || truncateFrom != 0 || reportedIndex < commitIndex;
     }
 
-    /** What has to be made durable since the last time, together with a changed hard state. */
+    /** Returns what must be persisted since the last call, including a changed hard state, or null if nothing. */
     Ready.@Nullable Persist takePersist(@Nullable HardState changed) {
         if (changed == null && restart == null && truncateFrom == 0 && askedIndex == lastIndex()) {
             return null;
         }
-        // The hint speaks only of entries before this batch, so that a torn batch can't have lost what it speaks of.
+        // The commit hint covers only entries before this batch, so a torn write cannot lose an entry it covers.
         long hint = Math.min(commitIndex, askedIndex);
         Ready.Persist persist =
                 new Ready.Persist(changed, restart, truncateFrom, cache.slice(askedIndex + 1, lastIndex()), hint);
@@ -342,7 +345,7 @@ final class RaftLog extends ByValue {
         return persist;
     }
 
-    /** Entries that were committed since the last time, where they are in memory. */
+    /** Returns the entries committed since the last call, as far as they are in memory. */
     List<LogEntry> takeCommitted() {
         List<LogEntry> committed =
                 cache.slice(Math.max(reportedIndex + 1, cache.firstIndex()), Math.max(commitIndex, reportedIndex));
@@ -351,10 +354,10 @@ final class RaftLog extends ByValue {
     }
 
     /**
-     * Forgets entries that are on disk and were given out. What nobody is known to need is not kept for long: it would only
-     * live to be moved by the garbage collector.
+     * Evicts entries that are durable and were reported as committed. Entries that no follower is known to need are
+     * evicted early, because keeping them only makes the garbage collector copy them.
      *
-     * @param acknowledgedIndex up to where everybody who answers has them
+     * @param acknowledgedIndex the index that all responsive followers have reached
      */
     void evict(long acknowledgedIndex) {
         long stored = Math.min(durableIndex, reportedIndex);

@@ -7,8 +7,9 @@ import dev.pando.core.membership.Quorum;
 import java.util.List;
 
 /**
- * Read index (§6.4): a read is linearizable at an index that was committed when a quorum confirmed, after the read had
- * come, that this member still led. The reads that come together share a round; a round's number is never used again.
+ * Implements read index (§6.4). A read is linearizable at the commit index once a quorum has confirmed, after the read
+ * arrived, that this member is still the leader. Reads that arrive together share one round of heartbeats. Round
+ * numbers are never reused.
  */
 final class Reads {
     private final MemberState state;
@@ -22,16 +23,16 @@ final class Reads {
     void onRead(Event.Read event) {
         LeaderState leader = state.leading();
         if (leader == null) {
-            state.outbox.refuse(state, event.requestId(), Reason.NOT_LEADER, "This member does not lead.");
+            state.outbox.refuse(state, event.requestId(), Reason.NOT_LEADER, "This member is not the leader.");
         } else if (!commitment.hasCommittedInTerm(leader)) {
-            String detail = "The leader does not know yet what earlier leaders have committed.";
+            String detail = "The new leader has not confirmed its commit index yet.";
             state.outbox.refuse(state, event.requestId(), Reason.NOT_READY, detail);
         } else {
             leader.newReads.add(event.requestId());
         }
     }
 
-    /** Opens a round for the reads that have come together. Everybody is asked. */
+    /** Opens a round for the waiting reads and schedules a heartbeat to every follower. */
     void openRound(LeaderState leader) {
         if (leader.newReads.isEmpty()) {
             return;
@@ -43,7 +44,7 @@ final class Reads {
         confirm(leader);
     }
 
-    /** Answers the reads whose round a quorum has answered. */
+    /** Completes the reads whose round a quorum has responded to. */
     void confirm(LeaderState leader) {
         if (leader.readBatches.isEmpty()) {
             return;

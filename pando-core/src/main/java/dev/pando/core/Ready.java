@@ -7,18 +7,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member has to do after one or more events.
+ * The work that the runtime must do after one or more events.
  *
- * @param persist what to make durable, in the order in which it is asked for; null for nothing
- * @param messages to send at once
- * @param messagesAfterPersist to send when this {@code persist}, and all earlier ones, are durable: votes, and whatever
- *     is said in a term that is not yet durable itself
- * @param commitIndex up to where the log is committed; never falls
- * @param committed the entries that became committed, where they are in memory: empty, or without gaps up to
- *     {@code commitIndex}, perhaps starting later than the previous commit index plus one
- * @param loads what to read from disk for followers that are far behind
- * @param fetches a snapshot that this member needs, if any
- * @param outcomes answers to requests
+ * @param persist what to make durable, in request order; null if nothing
+ * @param messages messages to send immediately
+ * @param messagesAfterPersist messages to send once this {@code persist} and all earlier ones are durable: votes, and
+ *     any message of a term that is not yet durable
+ * @param commitIndex the commit index; never decreases
+ * @param committed the newly committed entries that are in memory: empty, or contiguous up to {@code commitIndex}, but
+ *     possibly starting later than the previous commit index plus one
+ * @param loads entries to read from disk for followers that are far behind
+ * @param fetches the snapshot that this member needs, if any
+ * @param outcomes results of requests
  */
 public record Ready(
         @Nullable Persist persist,
@@ -31,14 +31,14 @@ public record Ready(
         List<Outcome> outcomes) {
 
     /**
-     * To be made durable, in this order: term and vote, then the restart, then the cut, then the entries, with one sync for cut
-     * and entries.
+     * State to make durable, in this order: term and vote, the restart, the truncation, the entries. The truncation and
+     * the entries share one fsync.
      *
-     * @param hardState null if it has not changed
-     * @param restart the snapshot that was fetched takes the place of the whole log, which goes on after it; null for none
-     * @param truncateFrom entries from this index on are dropped first; 0 for none
-     * @param entries to append, without gaps
-     * @param commitIndex known to be committed; kept as a hint for the next start
+     * @param hardState the term and vote, or null if unchanged
+     * @param restart a fetched snapshot that replaces the whole log, which then continues after it; null for none
+     * @param truncateFrom the index from which existing entries are removed first; 0 for none
+     * @param entries contiguous entries to append
+     * @param commitIndex an index known to be committed, stored as a hint for the next start
      */
     public record Persist(
             @Nullable HardState hardState,
@@ -47,27 +47,27 @@ public record Ready(
             List<LogEntry> entries,
             long commitIndex) {
 
-        /** The log is kept. */
+        /** Creates a request that installs no snapshot. */
         public Persist(@Nullable HardState hardState, long truncateFrom, List<LogEntry> entries, long commitIndex) {
             this(hardState, null, truncateFrom, entries, commitIndex);
         }
     }
 
     /**
-     * Read entries from disk, then step {@link Event.Loaded}.
+     * Asks the runtime to read entries from disk and then step {@link Event.Loaded}.
      *
-     * @param follower for whom
-     * @param fromIndex the first
-     * @param maxBytes of records; a single larger entry still counts as read
+     * @param follower the follower that needs them
+     * @param fromIndex the first index to read
+     * @param maxBytes the most record bytes to read; a larger first entry is still read
      */
     public record Load(MemberId follower, long fromIndex, int maxBytes) {}
 
     /**
-     * Fetch a snapshot, make it durable as a file that does not count yet, then step {@link Event.SnapshotFetched}. Said again as
-     * long as it is needed: whoever is at it already goes on.
+     * Asks the runtime to fetch a snapshot into a durable but not yet installed file and then step
+     * {@link Event.SnapshotFetched}. Repeated while the snapshot is needed; a fetch in progress continues.
      *
-     * @param minIndex up to which it has to reach at least
-     * @param source who may have one; where it has none, the leader has
+     * @param minIndex the lowest index that the snapshot must cover
+     * @param source a member that may have such a snapshot; if it does not, the leader does
      */
     public record Fetch(long minIndex, MemberId source) {}
 }

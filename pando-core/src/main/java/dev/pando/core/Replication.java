@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a leader brings its log to the others (§3.5): probing for where a follower's log agrees, then sending ahead
- * within bounds. Requests are made when a {@link Ready} is, so that one carries whatever has come together.
+ * The leader side of replication (§3.5): probes for the point where a follower's log matches, then pipelines entries
+ * within limits. Requests are built together with a {@link Ready}, so each batches all entries available by then.
  */
 final class Replication {
     private final MemberState state;
@@ -56,7 +56,7 @@ final class Replication {
         if (response.success()) {
             accepted(progress, response.index());
         } else if (response.index() > progress.matchIndex && response.index() < progress.nextIndex) {
-            // A hint says where the logs may agree; only a success says that they do. (§3.5, by terms.)
+            // A hint shows where the logs may match; only a success proves it (§3.5, backtracking by term).
             long hint = Math.min(response.hintIndex(), log.lastIndex());
             long agreeing = log.lastIndexWithin(hint, response.hintTerm());
             progress.probeFrom(Math.min(response.index(), agreeing + 1));
@@ -65,13 +65,13 @@ final class Replication {
         }
         boolean isSaidFarewell = progress.farewellRound != 0 && response.round() >= progress.farewellRound;
         if (isSaidFarewell && response.success()) {
-            leader.followers.remove(progress.member); // it knows of its removal, and that this is committed
+            leader.followers.remove(progress.member); // it now knows that its removal is committed
         }
     }
 
     /**
-     * It refuses what it has acknowledged, in this term. That may be a late answer, from before it had that; in answer to a
-     * request that was sent afterwards it would mean that it has lost it.
+     * Handles the rejection of an index that the follower acknowledged in this term. It may be a delayed response, so a
+     * new round is opened. A rejection in that round means that the follower has lost the entries.
      */
     private void doubt(LeaderState leader, Progress progress, AppendResponse response) {
         if (progress.doubtRound == 0 || response.index() > progress.doubtIndex) {
@@ -88,14 +88,14 @@ final class Replication {
 
     private void accepted(Progress progress, long index) {
         if (index > log.lastIndex()) {
-            throw new InvariantViolation("%s acknowledges %d, but the leader's log ends at %d."
+            throw new InvariantViolation("Member %s acknowledged index %d, but the leader's log ends at %d."
                     .formatted(progress.member, index, log.lastIndex()));
         }
         progress.accepted(index);
         progress.catchUp.acknowledged(progress.matchIndex, log.lastIndex(), state.options.electionTicks());
     }
 
-    /** The log begins later: whoever needs what was dropped is told to fetch a snapshot. */
+    /** Handles a compaction: followers that need compacted entries are told to fetch a snapshot. */
     void onCompacted(LeaderState leader) {
         for (Progress progress : leader.followers.values()) {
             if (progress.needsSnapshot(log.baseIndex())) {
@@ -104,7 +104,7 @@ final class Replication {
         }
     }
 
-    /** Entries have come from disk. They are sent only if they are still those that the follower needs next. */
+    /** Sends entries that were read from disk, if they are still the ones that the follower needs next. */
     void onLoaded(LeaderState leader, Event.Loaded event) {
         Progress progress = leader.followers.get(event.follower());
         if (progress == null || progress.loadingFrom == 0 || progress.loadingFrom != event.fromIndex()) {
@@ -119,7 +119,7 @@ final class Replication {
         }
     }
 
-    /** Whether these are entries of this log as it is now. */
+    /** Returns whether the entries start at {@code fromIndex} and belong to the current log. */
     private boolean isHere(List<LogEntry> entries, long fromIndex) {
         if (entries.isEmpty() || entries.get(0).index() != fromIndex) {
             return false;
@@ -135,7 +135,7 @@ final class Replication {
         }
     }
 
-    /** Whether anybody is to be told anything. */
+    /** Returns whether any follower is due a request. */
     boolean hasWork(LeaderState leader) {
         for (Progress progress : leader.followers.values()) {
             if (isEmptyRequestDue(progress) || hasEntriesToSend(progress)) {
@@ -145,7 +145,7 @@ final class Replication {
         return false;
     }
 
-    /** Sends everybody what can be sent. */
+    /** Sends every follower as much as its limits allow. */
     void sendAll(LeaderState leader) {
         for (Progress progress : leader.followers.values()) {
             if (progress.needsSnapshot(log.baseIndex())) {
@@ -169,7 +169,10 @@ final class Replication {
         }
     }
 
-    /** Up to where all who answer have the log, but for those who get it from disk anyway: what was sent may have to be sent again. */
+    /**
+     * Returns the index that all responsive followers have acknowledged, ignoring those served from disk anyway. Later
+     * entries may have to be resent.
+     */
     long acknowledgedIndex(LeaderState leader) {
         long acknowledged = log.lastIndex();
         for (Progress progress : leader.followers.values()) {
@@ -186,7 +189,7 @@ final class Replication {
                 && progress.hasRoom(state.options);
     }
 
-    /** A heartbeat, a probe that has nothing to carry, or the news that the log is committed further. */
+    /** Returns whether a request without entries is due: a heartbeat, an empty probe or a commit index update. */
     private boolean isEmptyRequestDue(Progress progress) {
         if (progress.isHeartbeatDue) {
             return true;
@@ -199,7 +202,7 @@ final class Replication {
                 : !progress.isAwaiting && progress.loadingFrom == 0;
     }
 
-    /** Null where they are not in memory: then they are asked for. */
+    /** Returns the next entries to send, or requests them from disk and returns null if they are not in memory. */
     private @Nullable List<LogEntry> nextEntries(Progress progress) {
         if (log.isInMemory(progress.nextIndex)) {
             return log.slice(progress.nextIndex, state.options.maxAppendBytes());
@@ -224,8 +227,8 @@ final class Replication {
     }
 
     /**
-     * §5.1: a heartbeat that asks whether the follower has what was dropped, and then what to do if not. One whose removal is
-     * committed does not need all that to know it.
+     * Sends a heartbeat that probes the log's base, followed by the instruction to fetch a snapshot (§5.1). A follower
+     * whose removal is committed gets a removal notice instead, since it needs no snapshot.
      */
     private void sendToFetch(LeaderState leader, Progress progress) {
         progress.farewellRound = 0;
@@ -249,9 +252,9 @@ final class Replication {
     }
 
     /**
-     * §5.1: another member may give the snapshot as well, so that the leader is spared. Named is one that has what was dropped and
-     * answers; whether it has taken a snapshot that reaches far enough it says itself. Those who need one take turns in whom they are
-     * sent to.
+     * Picks the member to serve a snapshot (§5.1). To spare the leader, it prefers a responsive follower that has the
+     * compacted entries; that follower reports for itself whether its snapshot is recent enough. Followers that need a
+     * snapshot are spread round-robin over the sources.
      */
     private MemberId sourceFor(LeaderState leader, Progress needing) {
         List<MemberId> able = new ArrayList<>();

@@ -1,15 +1,15 @@
 package dev.pando.core;
 
-/** What a member is to its cluster at the moment (§3.3), learners and pre-vote included. */
+/** A member's current Raft role (§3.3), including learners and pre-vote. */
 public enum Role {
-    /** Takes entries and votes. Also a member that belongs to no configuration yet, or no more. */
+    /** Receives entries and votes. Also the role of a member that is in no configuration. */
     FOLLOWER,
-    /** Takes entries; neither campaigns nor counts (§4.2.1). Also a read replica, which stays so. */
+    /** Receives entries but neither votes nor starts elections (§4.2.1). Also the role of a read replica. */
     LEARNER,
-    /** Asks whether an election could be won, its term unchanged (§9.6). */
+    /** Checks whether it could win an election, without changing its term (§9.6). */
     PRE_CANDIDATE,
-    /** Asks for votes (§3.4). */
+    /** Requests votes (§3.4). */
     CANDIDATE,
-    /** Gives entries their indexes. */
+    /** Orders entries and replicates them. */
     LEADER
 }

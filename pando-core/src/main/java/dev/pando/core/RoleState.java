@@ -1,6 +1,6 @@
 package dev.pando.core;
 
-/** What a member keeps for as long as it is what it is; volatile. Dropped as a whole when it becomes something else. */
+/** The volatile state that belongs to one role. It is discarded when the role changes. */
 abstract class RoleState extends ByValue {
     abstract RoleState copy();
 }

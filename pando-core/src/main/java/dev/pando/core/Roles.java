@@ -6,7 +6,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of role (figure 3.3), and nothing else: whoever asks for one has checked that it may come about. */
+/** Performs role transitions (figure 3.3). The caller checks that a transition is allowed. */
 final class Roles {
     private final MemberState state;
 
@@ -14,7 +14,7 @@ final class Roles {
         this.state = state;
     }
 
-    /** §3.3: a later term makes a follower of everybody. Who leads in it is not known yet. */
+    /** Becomes a follower in a later term, whose leader is not known yet (§3.3). */
     void adoptTerm(long term) {
         enter(term);
         becomeFollower();
@@ -25,14 +25,14 @@ final class Roles {
         state.installedIndex = 0;
     }
 
-    /** Gives up leading or campaigning within the term; also begins anew as a follower of a later term. */
+    /** Becomes a follower with no known leader, ending any leadership or candidacy. */
     void becomeFollower() {
         RoleState before = state.role;
         state.role = new FollowerState();
         if (before instanceof LeaderState leader) {
             leave(leader);
         } else if (before instanceof CandidateState candidate && candidate.founding != null) {
-            String detail = "Another member was heard from before the cluster was founded.";
+            String detail = "Bootstrapping was abandoned because another member contacted this one.";
             state.outbox.refuse(state, candidate.founding.requestId(), Reason.NOT_LEADER, detail);
         }
     }
@@ -50,7 +50,7 @@ final class Roles {
     /** Follows the leader of the current term. */
     FollowerState follow(MemberId leader) {
         if (state.role instanceof LeaderState) {
-            throw new InvariantViolation("Both %s and this member lead in term %d.".formatted(leader, state.term()));
+            throw new InvariantViolation("Both %s and this member are leaders in term %d.".formatted(leader, state.term()));
         }
         if (state.role instanceof CandidateState) {
             becomeFollower();
@@ -58,7 +58,7 @@ final class Roles {
         FollowerState follower = (FollowerState) state.role;
         if (follower.leader != null && !follower.leader.equals(leader)) {
             throw new InvariantViolation(
-                    "Both %s and %s lead in term %d.".formatted(leader, follower.leader, state.term()));
+                    "Both %s and %s are leaders in term %d.".formatted(leader, follower.leader, state.term()));
         }
         follower.leader = leader;
         state.timer.hearFromLeader(state.random);
@@ -69,7 +69,7 @@ final class Roles {
         return becomeCandidate(true, null);
     }
 
-    /** §3.4: takes the next term and the own vote in it. */
+    /** Increments the term and votes for this member (§3.4). */
     CandidateState becomeCandidate(@Nullable Founding founding) {
         enter(state.term() + 1);
         state.ballot.voteFor(state.self);
@@ -78,7 +78,7 @@ final class Roles {
 
     private CandidateState becomeCandidate(boolean isPre, @Nullable Founding founding) {
         if (state.role instanceof LeaderState) {
-            throw new InvariantViolation("A leader campaigns, in term " + state.term() + ".");
+            throw new InvariantViolation("The leader tried to start an election in term " + state.term() + ".");
         }
         CandidateState candidate = new CandidateState(isPre, founding);
         state.role = candidate;
@@ -86,7 +86,7 @@ final class Roles {
         return candidate;
     }
 
-    /** §3.4: has won the election. */
+    /** Becomes the leader after winning an election (§3.4). */
     LeaderState becomeLeader() {
         RaftLog log = state.log;
         LeaderState leader = new LeaderState(state.term(), log.lastIndex() + 1, log.lastTimeMs());
@@ -98,7 +98,7 @@ final class Roles {
         return leader;
     }
 
-    /** Those whose removal is not committed yet still have to learn of it. */
+    /** Tracks members whose removal is not committed yet, since they still have to be notified. */
     private void addRemoved(LeaderState leader) {
         for (Server server : state.log.committedConfiguration().configuration().servers()) {
             if (!state.configuration().contains(server.id())) {

@@ -1,6 +1,6 @@
 package dev.pando.core;
 
-/** SplitMix64: a source of random numbers that is part of the state, so that a run is repeated by its seed. */
+/** A SplitMix64 random source. It is part of the core's state, so a seed reproduces a run. */
 final class SeededRandom extends ByValue {
     private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
 
@@ -14,7 +14,7 @@ final class SeededRandom extends ByValue {
         return new SeededRandom(state);
     }
 
-    /** From 0 to {@code bound - 1}. */
+    /** Returns a number from 0 to {@code bound - 1}. */
     int next(int bound) {
         state += GOLDEN_GAMMA;
         long z = state;

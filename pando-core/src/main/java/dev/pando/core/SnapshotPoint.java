@@ -5,13 +5,13 @@ import dev.pando.core.membership.MemberId;
 import java.util.List;
 
 /**
- * What a snapshot stands for (§5.1): the log up to an index that is committed.
+ * Describes the committed log prefix that a snapshot covers (§5.1).
  *
- * @param index of the last entry that it covers, 1 or more
- * @param term of that entry
- * @param timeMs replicated time of that entry
- * @param configuration the latest one at that index or before. It is committed; it may be a joint one
- * @param removed who was in the cluster once, and was no more, as of that index; sorted
+ * @param index the index of the last entry covered, 1 or more
+ * @param term the term of that entry
+ * @param timeMs the replicated time of that entry
+ * @param configuration the latest configuration at or before that index; committed, and possibly joint
+ * @param removed the members removed up to that index, sorted
  */
 public record SnapshotPoint(long index, long term, long timeMs, ConfigurationAt configuration, List<MemberId> removed) {
 
@@ -22,7 +22,7 @@ public record SnapshotPoint(long index, long term, long timeMs, ConfigurationAt 
         removed = List.copyOf(removed);
         if (configuration.index() > index) {
             throw new IllegalArgumentException(
-                    "A snapshot up to " + index + " can't hold the configuration at " + configuration.index() + ".");
+                    "A snapshot up to " + index + " can't contain the configuration at index " + configuration.index() + ".");
         }
     }
 }

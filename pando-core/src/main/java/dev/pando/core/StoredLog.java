@@ -4,17 +4,16 @@ import dev.pando.core.membership.Configuration;
 import java.util.List;
 
 /**
- * What the rules need to know of a log that was found on disk.
+ * The summary of a log recovered from disk that the Raft core starts from.
  *
- * @param snapshot the latest that is durable; {@link SnapshotPoint#NONE} for none
- * @param baseIndex the index before the first that is stored: 0 if nothing was dropped, and never more than the snapshot's
- * @param baseTerm the term of the entry there, 0 at index 0
+ * @param snapshot the latest durable snapshot, or {@link SnapshotPoint#NONE}
+ * @param baseIndex the index before the first stored entry: 0 if nothing was compacted, and at most the snapshot's
+ * @param baseTerm the term at {@code baseIndex}; 0 at index 0
  * @param runs the terms of all entries after the base; empty if there are none
- * @param lastIndex the base's if there is no entry after it; never less than the snapshot's
- * @param lastTimeMs the replicated time of the last entry, 0 for an empty log
- * @param configurations every configuration entry after the base, and before them the latest one up to the base if there
- *     is one; in order of index
- * @param commitIndex an index that is known to have been committed: the snapshot's, or more
+ * @param lastIndex the last index, or {@code baseIndex} if no entry follows it; at least the snapshot's
+ * @param lastTimeMs the replicated time of the last entry; 0 for an empty log
+ * @param configurations in index order, the latest configuration up to the base, if any, and every one after it
+ * @param commitIndex an index known to be committed; at least the snapshot's
  */
 public record StoredLog(
         SnapshotPoint snapshot,
@@ -26,10 +25,10 @@ public record StoredLog(
         List<ConfigurationAt> configurations,
         long commitIndex) {
 
-    /** No entry. */
+    /** An empty log. */
     public static final StoredLog EMPTY = new StoredLog(List.of(), 0, 0, List.of(), 0);
 
-    /** A log from entry 1 on. */
+    /** Describes a log that starts at entry 1 and has no snapshot. */
     public StoredLog(
             List<TermRun> runs,
             long lastIndex,
@@ -45,13 +44,13 @@ public record StoredLog(
     }
 
     /**
-     * A configuration and where it stands.
+     * A configuration and its position in the log.
      *
-     * @param index of its entry
-     * @param configuration in effect from that index on
+     * @param index the index of its entry
+     * @param configuration the configuration in effect from that index on
      */
     public record ConfigurationAt(long index, Configuration configuration) {
-        /** Before the first configuration entry. */
+        /** The placeholder before the first configuration entry. */
         public static final ConfigurationAt NONE = new ConfigurationAt(0, Configuration.EMPTY);
     }
 }

@@ -11,22 +11,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What changes, one after the other, make of a configuration that is not joint, and whether that makes sense. Of who
- * answers and who leads it knows nothing.
+ * The result of applying a list of changes to a non-joint configuration, with validation. It does not consider which
+ * members respond or which one leads.
  *
- * @param configuration what they come to, as far as they make sense
- * @param nonsense one sentence that says what does not; null if all of them do
+ * @param configuration the result of the changes up to the first invalid one
+ * @param error why the changes are invalid, or null if they are valid
  */
 record Target(Configuration configuration, @Nullable String nonsense) {
 
-    /** @param wasRemoved who was in the cluster once, and is no more */
+    /** @param wasRemoved tests whether a member was removed from the cluster earlier */
     static Target of(Configuration current, List<Change> changes, Predicate<MemberId> wasRemoved) {
         Set<MemberId> named = new TreeSet<>();
         Configuration next = current;
         for (Change change : changes) {
             MemberId member = change.member();
             if (!named.add(member)) {
-                return new Target(next, "Member " + member.brief() + " is named twice.");
+                return new Target(next, "Member " + member.brief() + " appears in more than one change.");
             }
             String nonsense = wasRemoved.test(member) ? lateness(change) : nonsense(next, change);
             if (nonsense != null) {
@@ -50,45 +50,45 @@ record Target(Configuration configuration, @Nullable String nonsense) {
         return null;
     }
 
-    /** Who was removed can only be removed again. A request for anything else was late: nobody is there to use it. */
+    /** A removed member can only be removed again. Any other request for it is stale. */
     private static @Nullable String lateness(Change change) {
         return change instanceof Change.Remove
                 ? null
                 : "Member " + change.member().brief()
-                        + " was removed from this cluster. An id is used once: join as a new member,"
-                        + " with an empty directory.";
+                        + " was removed from this cluster. Member ids cannot be reused: join as a new "
+                                + "member, with an empty data directory.";
     }
 
     private static @Nullable String absent(Configuration current, MemberId member) {
         return current.contains(member) ? null : "There is no member " + member.brief() + ".";
     }
 
-    /** Whose id or address it is; whoever is there already, at the same address, stays what it is. */
+    /** Returns an error if the id or address is in use. Adding a member again at the same address is a no-op. */
     private static @Nullable String taken(Configuration current, Server server) {
         if (current.servers().contains(server)) {
             return null;
         }
         for (Server other : current.servers()) {
             if (other.id().equals(server.id())) {
-                return "Member " + other.id().brief() + " is there already, as a " + role(current, other.id()) + " at "
+                return "Member " + other.id().brief() + " is already in the cluster, as a " + role(current, other.id()) + " at "
                         + other.address() + ".";
             }
         }
         return addressTaken(current, server);
     }
 
-    /** Why a member can't be at another address; null if it can. */
+    /** Returns why a member cannot move to the new address, or null if it can. */
     static @Nullable String misaddressed(Configuration current, Server moved) {
         String absence = absent(current, moved.id());
         return absence == null ? addressTaken(current, moved) : absence;
     }
 
-    /** Whose address it is, if another one's: no two members have the same. */
+    /** Returns an error if another member has the address: addresses are unique. */
     private static @Nullable String addressTaken(Configuration current, Server server) {
         for (Server other : current.servers()) {
             if (other.address().equals(server.address()) && !other.id().equals(server.id())) {
                 return "The address " + other.address() + " belongs to member "
-                        + other.id().brief() + ". Where that one is lost for good, say that this one replaces it.";
+                        + other.id().brief() + ". If that member is permanently lost, join as its replacement.";
             }
         }
         return null;
@@ -115,10 +115,10 @@ record Target(Configuration configuration, @Nullable String nonsense) {
         return current;
     }
 
-    /** What is wrong with the whole, or with C_old,new on the way to it (§4.3). */
+    /** Validates the target as a whole, and the C_old,new on the way to it (§4.3). */
     private static @Nullable String misfit(Configuration current, Configuration target) {
         if (target.voters().isEmpty()) {
-            return "The last voter can't be removed, and no replica be made of it.";
+            return "The last voter can't be removed or demoted to a replica.";
         }
         Set<String> addresses = new TreeSet<>();
         for (Server server : current.stepTo(target).servers()) {

@@ -1,10 +1,10 @@
 package dev.pando.core;
 
 /**
- * A stretch of the log with one term. A list of them, without gaps, says the term of every index in memory that
- * grows with the number of terms, not of entries.
+ * A range of log entries with the same term. A contiguous list of runs gives the term of every index, using memory
+ * proportional to the number of terms.
  *
- * @param firstIndex where the stretch begins; it ends before the next one, or with the log
- * @param term of all its entries
+ * @param firstIndex the first index of the range, which ends before the next run or with the log
+ * @param term the term of its entries
  */
 public record TermRun(long firstIndex, long term) {}

@@ -4,25 +4,25 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The term of every entry of the log, in memory that grows with the number of terms, not of entries. Terms never fall
- * along the log.
+ * Maps every log index to its term, using memory proportional to the number of terms. Terms never decrease along the
+ * log.
  */
 final class TermRuns extends ByValue {
     private static final int INITIAL_CAPACITY = 8;
 
-    /** Where each run begins; strictly rising, from the index after the base. Valid below {@link #count}. */
+    /** The first index of each run, strictly increasing from the index after the base. Valid below {@link #count}. */
     private long[] firsts;
 
-    /** The term of each run; strictly rising. Valid below {@link #count}. */
+    /** The term of each run, strictly increasing. Valid below {@link #count}. */
     private long[] terms;
 
     private int count;
     private long lastIndex;
 
-    /** Nothing is known of what stands before it. 0 as long as nothing was dropped. */
+    /** The index before the first entry; earlier terms are unknown. 0 if nothing was compacted. */
     private long baseIndex;
 
-    /** The term of the entry there, 0 at index 0. */
+    /** The term at the base; 0 at index 0. */
     private long baseTerm;
 
     TermRuns(long baseIndex, long baseTerm, List<TermRun> runs, long lastIndex) {
@@ -38,7 +38,7 @@ final class TermRuns extends ByValue {
                 runs.isEmpty() ? lastIndex == baseIndex : firsts[0] == baseIndex + 1 && lastIndex >= this.lastIndex;
         boolean isBase = baseIndex >= 0 && (baseIndex == 0) == (baseTerm == 0);
         if (!fits || !isBase) {
-            throw new InvariantViolation("The runs %s can't be those of a log after %d of term %d, up to %d."
+            throw new InvariantViolation("The term runs %s do not fit a log that begins after index %d of term %d and ends at %d."
                     .formatted(runs, baseIndex, baseTerm, lastIndex));
         }
         this.lastIndex = lastIndex;
@@ -69,7 +69,7 @@ final class TermRuns extends ByValue {
         return count == 0 ? baseTerm : terms[count - 1];
     }
 
-    /** The term at {@code index}, from the base (at index 0 it is 0) to the last. */
+    /** Returns the term at an index from the base to the last entry; 0 at index 0. */
     long termAt(long index) {
         if (index < baseIndex || index > lastIndex) {
             throw new InvariantViolation("No term is known at %d: the log begins after %d and ends at %d."
@@ -79,14 +79,14 @@ final class TermRuns extends ByValue {
         return run < 0 ? baseTerm : terms[run];
     }
 
-    /** Before the base everything is committed, so that any leader has the same (§3.6). */
+    /** Entries before the base always match: they are committed, so every leader has them (§3.6). */
     boolean matches(long index, long term) {
         return index >= 0 && index <= lastIndex && (index < baseIndex || termAt(index) == term);
     }
 
     /**
-     * The largest index that is {@code index} at most and has a term of {@code term} at most; 0 if there is none. If it is
-     * before the base, where no term is known, it may be smaller than this says.
+     * Returns the largest index up to {@code index} whose term is at most {@code term}, or 0 if there is none. A result
+     * before the base is only an upper bound, because terms are unknown there.
      */
     long lastIndexWithin(long index, long term) {
         int run = Arrays.binarySearch(terms, 0, count, term);
@@ -108,7 +108,7 @@ final class TermRuns extends ByValue {
             return;
         }
         if (count == 0 ? term < baseTerm || term == 0 : term < lastTerm()) {
-            throw new InvariantViolation("An entry of term " + term + " after one of term " + lastTerm() + ".");
+            throw new InvariantViolation("An entry of term " + term + " cannot follow one of term " + lastTerm() + ".");
         }
         if (count == firsts.length) {
             firsts = Arrays.copyOf(firsts, 2 * count);
@@ -119,7 +119,7 @@ final class TermRuns extends ByValue {
         count++;
     }
 
-    /** Forgets {@code from} and everything after it. */
+    /** Removes the entries from {@code from} on. */
     void truncate(long from) {
         lastIndex = from - 1;
         while (count > 0 && firsts[count - 1] >= from) {
@@ -127,7 +127,7 @@ final class TermRuns extends ByValue {
         }
     }
 
-    /** The log begins after {@code index} from now on. */
+    /** Moves the base to {@code index}. */
     void compact(long index) {
         long term = termAt(index);
         int dropped = Math.max(0, runOf(index));
@@ -143,7 +143,7 @@ final class TermRuns extends ByValue {
         baseTerm = term;
     }
 
-    /** Another log begins, without an entry, after {@code index} of {@code term}. */
+    /** Resets to an empty log whose base is {@code index} with {@code term}. */
     void restart(long index, long term) {
         count = 0;
         lastIndex = index;

@@ -5,7 +5,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import org.jspecify.annotations.Nullable;
 
-/** Leadership transfer (§3.10). */
+/** Handles leadership transfer (§3.10). */
 final class Transfers {
     private final MemberState state;
 
@@ -17,22 +17,22 @@ final class Transfers {
         long requestId = event.requestId();
         LeaderState leader = state.leading();
         if (leader == null) {
-            state.outbox.refuse(state, requestId, Reason.NOT_LEADER, "This member does not lead.");
+            state.outbox.refuse(state, requestId, Reason.NOT_LEADER, "This member is not the leader.");
             return;
         }
         MemberId target = target(leader, event);
         Progress progress = target == null ? null : leader.followers.get(target);
         if (target == null) {
-            String detail = "There is no other voter that was heard from within an election timeout.";
+            String detail = "No other voter has responded within an election timeout.";
             state.outbox.refuse(state, requestId, Reason.UNREACHABLE, detail);
         } else if (progress == null || !state.configuration().isLastingVoter(target)) {
-            String detail = "There is no other voter " + target + ".";
+            String detail = "The transfer target must be a voter other than the leader, but was " + target + ".";
             state.outbox.refuse(state, requestId, Reason.IMPOSSIBLE, detail);
         } else if (progress.isSilent(state.options)) {
-            String detail = "Member " + target.brief() + " was not heard from within an election timeout.";
+            String detail = "Member " + target.brief() + " has not responded within an election timeout.";
             state.outbox.refuse(state, requestId, Reason.UNREACHABLE, detail);
         } else if (leader.transferTarget != null && !leader.transferTarget.equals(target)) {
-            String detail = "Leadership is being handed to " + leader.transferTarget.brief() + " already.";
+            String detail = "A leadership transfer to " + leader.transferTarget.brief() + " is already in progress.";
             state.outbox.refuse(state, requestId, Reason.TRANSFERRING, detail);
         } else {
             state.outbox.answer(new Outcome.Transferring(requestId, target));
@@ -40,7 +40,7 @@ final class Transfers {
         }
     }
 
-    /** Whoever it is, is the one that it is being handed to already. */
+    /** Returns the requested target, else that of the transfer in progress, else the most up-to-date voter. */
     private @Nullable MemberId target(LeaderState leader, Event.Transfer event) {
         if (event.target() != null) {
             return event.target();
@@ -57,7 +57,7 @@ final class Transfers {
         }
     }
 
-    /** Of those that were heard from lately, the one with the longest log. In joint consensus only who stays (§4.3). */
+    /** Returns the responsive voter with the longest log. In joint consensus only voters of C_new qualify (§4.3). */
     private @Nullable MemberId furthestVoter(LeaderState leader) {
         Progress furthest = null;
         for (Progress progress : leader.followers.values()) {
@@ -70,7 +70,7 @@ final class Transfers {
         return furthest == null ? null : furthest.member;
     }
 
-    /** A follower has acknowledged something. */
+    /** Continues the transfer when its target acknowledges entries. */
     void onAcknowledged(LeaderState leader, Progress progress) {
         if (progress.member.equals(leader.transferTarget)) {
             orderIfCaughtUp(leader, progress);
@@ -88,7 +88,7 @@ final class Transfers {
         state.outbox.send(state.ballot, new Message.TimeoutNow(state.self, target, leader.term));
     }
 
-    /** After an election timeout the leader goes on: the target may be gone. */
+    /** Abandons the transfer after an election timeout, since the target may be down. */
     void tick(LeaderState leader) {
         if (leader.transferTarget == null) {
             return;
@@ -99,7 +99,7 @@ final class Transfers {
         }
     }
 
-    /** A leader that steps down on purpose spares the others an election timeout. */
+    /** Sends TimeoutNow to the most up-to-date voter, so that stepping down does not cost an election timeout. */
     void orderFurthest(LeaderState leader) {
         MemberId target = furthestVoter(leader);
         if (target != null) {

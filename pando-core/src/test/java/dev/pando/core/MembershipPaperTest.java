@@ -101,7 +101,7 @@ class MembershipPaperTest {
         void onlyTheLeaderChangesTheMembership() {
             Member member = Member.following(A, B, C);
             member.reconfigure(new Change.Remove(C));
-            member.does(ready(0).answer(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member does not lead.")));
+            member.does(ready(0).answer(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member is not the leader.")));
         }
 
         @Test
@@ -558,8 +558,8 @@ class MembershipPaperTest {
                     Reason.IMPOSSIBLE,
                     A,
                     "Member " + C.brief()
-                            + " was removed from this cluster. An id is used once: join as a new member, with"
-                            + " an empty directory.")));
+                            + " was removed from this cluster. Member ids cannot be reused: join as a new "
+                                    + "member, with an empty data directory.")));
         }
 
         @Test

@@ -55,7 +55,7 @@ class RaiseLevelTest {
             assertRefused(
                     member,
                     Reason.UNREACHABLE,
-                    "Member " + ignorant.brief() + " has not said lately that it knows protocol level 2.",
+                    "Member " + ignorant.brief() + " has not recently confirmed that it supports protocol level 2.",
                     others);
         }
         Member member = Member.leading(all);
@@ -77,7 +77,7 @@ class RaiseLevelTest {
         assertRefused(
                 member,
                 Reason.UNREACHABLE,
-                "Member " + C.brief() + " has not said lately that it knows protocol level 2.",
+                "Member " + C.brief() + " has not recently confirmed that it supports protocol level 2.",
                 B,
                 C);
         member.receive(appended(C, A, 2, 2));
@@ -100,7 +100,7 @@ class RaiseLevelTest {
         assertRefused(
                 member,
                 Reason.UNREACHABLE,
-                "Member " + C.brief() + " has not said lately that it knows protocol level 2.",
+                "Member " + C.brief() + " has not recently confirmed that it supports protocol level 2.",
                 B);
         for (int i = 0; i <= 2 * Fixture.OPTIONS.electionTicks(); i++) {
             member.tick(1);
@@ -132,7 +132,7 @@ class RaiseLevelTest {
         Member member = Member.leading(A, B, C);
         member.reconfigure(new Change.AddReplica(server(D)));
         member.drain();
-        assertRefused(member, Reason.CHANGE_PENDING, "The configuration at 3 is not committed yet.", B, C, D);
+        assertRefused(member, Reason.CHANGE_PENDING, "Another membership change is in progress: the configuration at index 3 is not committed yet.", B, C, D);
     }
 
     @Test
@@ -140,7 +140,7 @@ class RaiseLevelTest {
         Member member = Member.leading(A, B, C);
         member.core.step(new Event.Transfer(8, B));
         member.drain();
-        assertRefused(member, Reason.TRANSFERRING, "Leadership is being handed over.", B, C);
+        assertRefused(member, Reason.TRANSFERRING, "A leadership transfer is in progress.", B, C);
     }
 
     @Test
@@ -148,7 +148,7 @@ class RaiseLevelTest {
         Member member = Member.following(B, A, C);
         member.core.step(new Event.RaiseLevel(9, 2, Set.of(A, C)));
         assertThat(member.drain().outcomes())
-                .containsExactly(new Outcome.Refused(9, Reason.NOT_LEADER, A, "This member does not lead."));
+                .containsExactly(new Outcome.Refused(9, Reason.NOT_LEADER, A, "This member is not the leader."));
     }
 
     @Test

@@ -28,7 +28,7 @@ class ReadIndexPaperTest {
         member.core.step(new Event.Read(5));
         assertThat(member.drain().outcomes())
                 .containsExactly(new Outcome.Refused(
-                        5, Reason.NOT_READY, A, "The leader does not know yet what earlier leaders have committed."));
+                        5, Reason.NOT_READY, A, "The new leader has not confirmed its commit index yet."));
     }
 
     @Test
@@ -128,7 +128,7 @@ class ReadIndexPaperTest {
     void section6_4_whoeverDoesNotLeadRefusesReadsAndNamesTheLeader() {
         Member member = Member.following(A, B, C);
         member.core.step(new Event.Read(5));
-        member.does(ready(0).answer(new Outcome.Refused(5, Reason.NOT_LEADER, B, "This member does not lead.")));
+        member.does(ready(0).answer(new Outcome.Refused(5, Reason.NOT_LEADER, B, "This member is not the leader.")));
     }
 
     @Test

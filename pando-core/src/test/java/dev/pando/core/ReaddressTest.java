@@ -58,8 +58,8 @@ class ReaddressTest {
                 Member.leading(A, B, C),
                 new Server(B, server(C).address()),
                 Reason.IMPOSSIBLE,
-                "The address host-c:1 belongs to member 00000000. Where that one is lost for good, say that this one"
-                        + " replaces it.");
+                "The address host-c:1 belongs to member 00000000. If that member is permanently lost, "
+                        + "join as its replacement.");
         assertRefused(Member.leading(A, B, C), server(D), Reason.IMPOSSIBLE, "There is no member 00000000.");
     }
 
@@ -75,7 +75,7 @@ class ReaddressTest {
                 member,
                 new Server(B, "host-x:2"),
                 Reason.CHANGE_PENDING,
-                "The configuration at 3 is not committed yet.");
+                "Another membership change is in progress: the configuration at index 3 is not committed yet.");
     }
 
     @Test
@@ -83,7 +83,7 @@ class ReaddressTest {
         Member member = Member.of(A, new HardState(1, null), 0, Fixture.config(1, 1, voters(A, B, C)));
         member.core.step(new Event.Readdress(9, new Server(B, "host-x:2")));
         assertThat(member.drain().outcomes())
-                .containsExactly(new Outcome.Refused(9, Reason.NOT_LEADER, null, "This member does not lead."));
+                .containsExactly(new Outcome.Refused(9, Reason.NOT_LEADER, null, "This member is not the leader."));
         assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(1, voters(A, B, C)));
     }
 

@@ -77,8 +77,8 @@ class ReconfigureTest {
         void areMadeInTheirOrder() {
             Member member = Member.leading(A, B, C);
             Server successor = new Server(D, server(C).address());
-            String detail = "The address host-c:1 belongs to member 00000000. Where that one is lost for good,"
-                    + " say that this one replaces it.";
+            String detail = "The address host-c:1 belongs to member 00000000. If that member is permanently lost, join as"
+                    + " its replacement.";
             assertRefused(member, Reason.IMPOSSIBLE, detail, new Change.AddLearner(successor), new Change.Remove(C));
             member.reconfigure(new Change.Remove(C), new Change.AddLearner(successor));
             assertThat(member.core.configuration())
@@ -109,7 +109,7 @@ class ReconfigureTest {
                 assertRefused(
                         member,
                         Reason.IMPOSSIBLE,
-                        "Member 00000000 is named twice.",
+                        "Member 00000000 appears in more than one change.",
                         new Change.AddLearner(server(D)),
                         second);
             }
@@ -121,8 +121,8 @@ class ReconfigureTest {
             assertRefused(
                     member,
                     Reason.IMPOSSIBLE,
-                    "The address host-d:1 belongs to member 00000000. Where that one is lost for good, say that this one"
-                            + " replaces it.",
+                    "The address host-d:1 belongs to member 00000000. If that member is permanently lost,"
+                            + " join as its replacement.",
                     new Change.AddLearner(server(D)),
                     new Change.AddReplica(new Server(E, server(D).address())));
         }
@@ -153,8 +153,8 @@ class ReconfigureTest {
                 assertRefused(
                         member,
                         Reason.IMPOSSIBLE,
-                        "Member 00000000 was removed from this cluster. An id is used once: join as a new member, with an"
-                                + " empty directory.",
+                        "Member 00000000 was removed from this cluster. Member ids cannot be reused: join"
+                                + " as a new member, with an empty data directory.",
                         new Change.Demote(B),
                         change);
             }
@@ -165,7 +165,7 @@ class ReconfigureTest {
         @Test
         void leaveAVoter() {
             Member member = Member.leading(A, B);
-            String detail = "The last voter can't be removed, and no replica be made of it.";
+            String detail = "The last voter can't be removed or demoted to a replica.";
             assertRefused(member, Reason.IMPOSSIBLE, detail, new Change.Remove(A), new Change.Remove(B));
             assertRefused(member, Reason.IMPOSSIBLE, detail, new Change.Demote(A), new Change.Remove(B));
             assertRefused(
@@ -197,7 +197,8 @@ class ReconfigureTest {
             member.does(ready(2).answer(new Outcome.Reconfiguring(1, 3, 2, true)));
             member.reconfigure(new Change.Promote(C)); // it votes still, but not for long
             member.does(ready(2).answer(new Outcome.Refused(
-                    1, Reason.CHANGE_PENDING, A, "The configuration at 3 is not committed yet.")));
+                    1, Reason.CHANGE_PENDING, A, "Another membership change is in progress: the configuration at index 3 is not "
+                            + "committed yet.")));
         }
 
         @Test
@@ -206,7 +207,7 @@ class ReconfigureTest {
             List<Change> changes = List.of(new Change.Remove(B), new Change.Remove(C));
             member.core.step(new Event.Reconfigure(1, new Reconfiguration(2, changes, true)));
             member.does(ready(2).answer(new Outcome.Refused(
-                    1, Reason.STALE_CONFIGURATION, A, "The current configuration is at 1, not at 2.")));
+                    1, Reason.STALE_CONFIGURATION, A, "The current configuration is at index 1, not at 2.")));
             member.core.step(new Event.Reconfigure(1, new Reconfiguration(1, changes, false)));
             assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(1, 3, 2, true));
         }
@@ -300,7 +301,7 @@ class ReconfigureTest {
             assertRefused(
                     member,
                     Reason.IMPOSSIBLE,
-                    "Member 00000000 is there already, as a voter at host-b:1.",
+                    "Member 00000000 is already in the cluster, as a voter at host-b:1.",
                     new Change.AddReplica(new Server(B, "elsewhere:1")));
         }
 
@@ -343,9 +344,10 @@ class ReconfigureTest {
 
     @Nested
     class WhoeverDoesNotAnswer {
-        private static final String C_AND_D = "Too few voters would be left that answer: not member 00000000 at"
-                + " host-c:1, member 00000000 at host-d:1. See that enough of them run, remove those first that never"
-                + " will, or force the change.";
+        private static final String C_AND_D = "The change would leave too few responsive voters for a quorum. Not responding: member 00000000 "
+                + "at"
+                + " host-c:1, member 00000000 at host-d:1. Start enough of them, first remove those that "
+                        + "are permanently lost, or force the change.";
 
         @Test
         void mustNotBeLeftAsTheQuorum() {
@@ -353,8 +355,9 @@ class ReconfigureTest {
             assertRefused(
                     member,
                     Reason.WOULD_LOSE_QUORUM,
-                    "Too few voters would be left that answer: not member 00000000 at host-c:1. See that enough of them"
-                            + " run, remove those first that never will, or force the change.",
+                    "The change would leave too few responsive voters for a quorum. Not responding: "
+                            + "member 00000000 at host-c:1. Start enough of them, first remove those that are "
+                            + "permanently lost, or force the change.",
                     new Change.Remove(B));
         }
 
@@ -403,7 +406,7 @@ class ReconfigureTest {
             assertRefused(
                     member,
                     Reason.NOT_READY,
-                    "The leader has yet to hear from member 00000000 at host-c:1.",
+                    "The leader has not yet received a response from member 00000000 at host-c:1.",
                     new Change.Remove(B));
             member.receive(appended(C, A, 2, 2));
             member.drain();
@@ -433,8 +436,8 @@ class ReconfigureTest {
                     1,
                     Reason.WOULD_LOSE_QUORUM,
                     A,
-                    "A new voter has to answer first, and member 00000000 at host-c:1 does not: see that it runs, or"
-                            + " remove it.")));
+                    "A member must be reachable to become a voter, but member 00000000 at host-c:1 is not"
+                            + " responding. Start it or remove it.")));
         }
     }
 

@@ -60,7 +60,7 @@ class ReplicationPaperTest {
             Member member = Member.following(A, B, C);
             member.propose("x");
             member.does(ready(0).answer(
-                            new Outcome.Refused(1, Outcome.Reason.NOT_LEADER, B, "This member does not lead.")));
+                            new Outcome.Refused(1, Outcome.Reason.NOT_LEADER, B, "This member is not the leader.")));
         }
 
         @Test

@@ -203,7 +203,7 @@ class SafetyPitfallsTest {
         assertThat(ready.outcomes())
                 .containsExactly(
                         new Outcome.Proposed(1, 3, 2),
-                        new Outcome.Refused(1, Reason.NOT_LEADER, null, "This member does not lead."));
+                        new Outcome.Refused(1, Reason.NOT_LEADER, null, "This member is not the leader."));
         assertThat(ready.messages()).isEmpty();
     }
 
@@ -301,7 +301,7 @@ class SafetyPitfallsTest {
         member.receive(append(B, A, 2, 1, 1, 2, data(2, 2)));
         assertThatThrownBy(() -> member.receive(append(C, A, 3, 1, 1, 0, data(2, 3))))
                 .isInstanceOf(InvariantViolation.class)
-                .hasMessage("The leader of term 3 conflicts at 2, but 2 is committed here.");
+                .hasMessage("The leader of term 3 conflicts with this log at index 2, but the commit index is 2.");
     }
 
     @Test
@@ -511,7 +511,7 @@ class SafetyPitfallsTest {
         assertThat(member.core.lastIndex()).isEqualTo(1);
         assertThatThrownBy(() -> Member.of(A, new HardState(1, null), 0, config(1, 2, voters(A, B))))
                 .isInstanceOf(InvariantViolation.class)
-                .hasMessageStartingWith("The term was lost");
+                .hasMessageStartingWith("The stored term is out of date");
     }
 
     @Test

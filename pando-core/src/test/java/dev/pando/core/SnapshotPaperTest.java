@@ -137,7 +137,7 @@ class SnapshotPaperTest {
             member.drain();
             assertThatThrownBy(() -> member.compacted(6))
                     .isInstanceOf(InvariantViolation.class)
-                    .hasMessage("The log was dropped up to 6, but is committed up to 5, and written up to 6.");
+                    .hasMessage("The log was compacted up to 6, but is only committed up to 5 and written up to 6.");
         }
 
         @Test
@@ -718,7 +718,7 @@ class SnapshotPaperTest {
             Member member = Member.leading(A, B, C);
             assertThatThrownBy(() -> member.fetched(point(9, 2, ABC)))
                     .isInstanceOf(InvariantViolation.class)
-                    .hasMessage("The leader of term 2 lacks its own entry at 9, which is committed.");
+                    .hasMessage("The leader of term 2 is missing its own committed entry at index 9.");
         }
 
         @Test
@@ -768,7 +768,7 @@ class SnapshotPaperTest {
             member.receive(append(C, A, 5, 9, 3, 9));
             assertThatThrownBy(() -> member.receive(append(C, A, 5, 8, 3, 9, data(9, 5))))
                     .isInstanceOf(InvariantViolation.class)
-                    .hasMessage("The leader of term 5 conflicts at 9, but 9 is committed here.");
+                    .hasMessage("The leader of term 5 conflicts with this log at index 9, but the commit index is 9.");
         }
     }
 
@@ -832,7 +832,7 @@ class SnapshotPaperTest {
             member.receive(append(B, A, 4, 9, 3, 9));
             assertThatThrownBy(() -> member.receive(append(B, A, 4, 8, 3, 9, data(9, 4))))
                     .isInstanceOf(InvariantViolation.class)
-                    .hasMessage("The leader of term 4 conflicts at 9, but 9 is committed here.");
+                    .hasMessage("The leader of term 4 conflicts with this log at index 9, but the commit index is 9.");
         }
 
         @Test

@@ -55,8 +55,8 @@ class TransferPaperTest {
         member.reconfigure(new Change.AddLearner(Fixture.server(D)));
         assertThat(member.drain().outcomes())
                 .containsExactly(
-                        new Outcome.Refused(1, Reason.TRANSFERRING, A, "Leadership is being handed over."),
-                        new Outcome.Refused(1, Reason.TRANSFERRING, A, "Leadership is being handed over."));
+                        new Outcome.Refused(1, Reason.TRANSFERRING, A, "A leadership transfer is in progress."),
+                        new Outcome.Refused(1, Reason.TRANSFERRING, A, "A leadership transfer is in progress."));
     }
 
     @Test
@@ -66,7 +66,7 @@ class TransferPaperTest {
         member.drain();
         transfer(member, B);
         member.does(
-                ready(2).answer(new Outcome.Refused(1, Reason.IMPOSSIBLE, A, "There is no other voter " + B + ".")));
+                ready(2).answer(new Outcome.Refused(1, Reason.IMPOSSIBLE, A, "The transfer target must be a voter other than the leader, but was " + B + ".")));
         member.receive(appended(B, A, 2, 3)); // it has more than C, but goes
         transfer(member, null);
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Transferring(1, C));
@@ -147,7 +147,7 @@ class TransferPaperTest {
                                 1,
                                 Reason.UNREACHABLE,
                                 A,
-                                "Member " + B.brief() + " was not heard from within an election timeout."),
+                                "Member " + B.brief() + " has not responded within an election timeout."),
                         new Outcome.Transferring(1, C));
     }
 
@@ -164,14 +164,14 @@ class TransferPaperTest {
                         new Outcome.Transferring(1, B),
                         new Outcome.Transferring(1, B),
                         new Outcome.Refused(
-                                1, Reason.TRANSFERRING, A, "Leadership is being handed to " + B.brief() + " already."));
+                                1, Reason.TRANSFERRING, A, "A leadership transfer to " + B.brief() + " is already in progress."));
     }
 
     @Test
     void section3_10_whoDoesNotLeadRefuses() {
         Member member = Member.following(A, B, C);
         transfer(member, A);
-        member.does(ready(0).answer(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member does not lead.")));
+        member.does(ready(0).answer(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member is not the leader.")));
     }
 
     @Test

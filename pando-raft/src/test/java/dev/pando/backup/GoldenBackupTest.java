@@ -77,8 +77,8 @@ final class GoldenBackupTest {
         ByteBuffer.wrap(newer).putInt(second + 4, (int) crc.getValue());
         assertThatThrownBy(() -> BackupReader.check(source(newer)))
                 .isInstanceOf(BackupException.class)
-                .hasMessage("old.backup can't be read from entry 2 on: The record is of kind 9, which this version does"
-                        + " not know: a newer one wrote it. Restore it with the version of Pando that wrote it, or"
+                .hasMessage("old.backup can't be read from entry 2 on: The record has the unknown kind 9: a newer "
+                        + "version of Pando wrote it. Restore it with the version of Pando that wrote it, or"
                         + " a newer one.");
     }
 }

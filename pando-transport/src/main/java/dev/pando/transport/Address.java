@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A host and a port, as people write them: {@code host:port}, {@code :port} for loopback, {@code [::1]:port} for an
- * IPv6 address. Parsing asks nobody; {@link #resolve} and {@link #isLoopback} ask the name service and may take long.
+ * A host and port: {@code host:port}, {@code :port} for loopback, or {@code [::1]:port} for an IPv6 address. Parsing
+ * does no I/O; {@link #resolve} and {@link #isLoopback} query DNS and may block.
  *
- * @param host a name or literal address, IPv6 without brackets; empty for loopback
- * @param port 0 to 65,535; 0 only to listen, for any free port
+ * @param host a name or IP address (IPv6 without brackets); empty for loopback
+ * @param port 0 to 65,535; 0 is valid only for listening and picks a free port
  */
 public record Address(String host, int port) {
     private static final int MAX_PORT = 0xffff;
@@ -23,17 +23,17 @@ public record Address(String host, int port) {
                 || (host.length() <= MAX_HOST_LENGTH
                         && (NAME.matcher(host).matches() || IPV6.matcher(host).matches()));
         if (!isHost) {
-            throw new IllegalArgumentException("'" + brief(host) + "' is no host: give a name or an IP address.");
+            throw new IllegalArgumentException("'" + brief(host) + "' is not a valid host: give a name or an IP address.");
         }
         if (port < 0 || port > MAX_PORT) {
-            throw new IllegalArgumentException("A port is 0 to 65535, not " + port + ".");
+            throw new IllegalArgumentException("A port must be 0 to 65535, not " + port + ".");
         }
     }
 
     /**
-     * Reads an address.
+     * Parses an address.
      *
-     * @throws IllegalArgumentException if it is none; says in one sentence what is wrong and what it should look like
+     * @throws IllegalArgumentException if the text is not a valid address; the message gives the expected form
      */
     public static Address parse(String text) {
         int colon = text.lastIndexOf(':');
@@ -61,7 +61,7 @@ public record Address(String host, int port) {
         boolean isNumber =
                 !digits.isEmpty() && digits.length() <= 5 && digits.chars().allMatch(c -> c >= '0' && c <= '9');
         if (!isNumber || Integer.parseInt(digits) > MAX_PORT) {
-            throw invalid(text, "has a port that is no number from 0 to 65535");
+            throw invalid(text, "has a port that is not a number from 0 to 65535");
         }
         return Integer.parseInt(digits);
     }
@@ -76,9 +76,9 @@ public record Address(String host, int port) {
     }
 
     /**
-     * All that the host stands for, at least one.
+     * Resolves the host to all of its IP addresses, at least one.
      *
-     * @throws UnknownHostException if the name does not resolve; says so in one sentence
+     * @throws UnknownHostException if the name does not resolve
      */
     public List<InetAddress> resolve() throws UnknownHostException {
         if (host.isEmpty()) {
@@ -88,27 +88,27 @@ public record Address(String host, int port) {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
             UnknownHostException clear = new UnknownHostException(
-                    "The host '" + host + "' does not resolve to an address: check its spelling and the name service.");
+                    "The host '" + host + "' does not resolve to an address: check its spelling and your DNS settings.");
             clear.initCause(e);
             throw clear;
         }
     }
 
     /**
-     * Whether it can only be reached from this machine: everything that the host stands for is a loopback address.
+     * Returns whether the host resolves only to loopback addresses, and so is unreachable from other hosts.
      *
-     * @throws UnknownHostException if the name does not resolve; says so in one sentence
+     * @throws UnknownHostException if the name does not resolve
      */
     public boolean isLoopback() throws UnknownHostException {
         return resolve().stream().allMatch(InetAddress::isLoopbackAddress);
     }
 
-    /** The same host with another port: what port 0 has become, for example. */
+    /** Returns the same host with another port, such as the one assigned for port 0. */
     public Address withPort(int other) {
         return new Address(host, other);
     }
 
-    /** As {@link #parse} takes it. */
+    /** Returns the address in the form that {@link #parse} accepts. */
     @Override
     public String toString() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

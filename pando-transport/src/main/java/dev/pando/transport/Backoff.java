@@ -4,30 +4,30 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How long to wait before trying again: twice as long after each failure, up to a limit, and each time somewhere
- * between half of that and all of it, so that those who failed together don't come back together.
+ * Exponential back-off with jitter. The delay's ceiling doubles after each failure up to a limit, and each delay is
+ * random between half the ceiling and the ceiling, so that callers that failed together do not retry together.
  *
- * <p>Has no clock and no timer; its owner has. Not thread-safe.
+ * <p>This class only computes delays; the caller does the waiting. Not thread-safe.
  */
 public final class Backoff {
     private final long minNanos;
     private final long maxNanos;
     private final RandomGenerator random;
 
-    /** What the next delay is at most; between min and max. */
+    /** The upper bound of the next delay, between min and max. */
     private long ceilingNanos;
 
     private int failures;
 
     /**
-     * @param min the longest first delay; above 0
-     * @param max the longest delay ever; at least {@code min}
-     * @param random gives the jitter; seeded where runs must repeat
+     * @param min the ceiling of the first delay; above 0
+     * @param max the ceiling of all delays; at least {@code min}
+     * @param random the source of jitter; seed it for reproducible runs
      */
     public Backoff(Duration min, Duration max, RandomGenerator random) {
         if (min.isNegative() || min.isZero() || max.compareTo(min) < 0) {
             throw new IllegalArgumentException(
-                    "A back-off grows from above zero to no less, not from " + min + " to " + max + ".");
+                    "A back-off needs 0 < min <= max, but min is " + min + " and max is " + max + ".");
         }
         this.minNanos = min.toNanos();
         this.maxNanos = max.toNanos();
@@ -35,7 +35,7 @@ public final class Backoff {
         this.ceilingNanos = minNanos;
     }
 
-    /** Something failed: how many nanoseconds to wait before it is tried again. */
+    /** Records a failure and returns the nanoseconds to wait before retrying. */
     public long nextDelayNanos() {
         long ceiling = ceilingNanos;
         ceilingNanos = ceiling > maxNanos / 2 ? maxNanos : 2 * ceiling;
@@ -44,12 +44,12 @@ public final class Backoff {
         return ceiling - half + random.nextLong(half + 1);
     }
 
-    /** Failures in a row. */
+    /** Returns the number of consecutive failures. */
     public int failures() {
         return failures;
     }
 
-    /** It worked: the next delay is a first one again. */
+    /** Resets the delay after a success. */
     public void reset() {
         ceilingNanos = minNanos;
         failures = 0;

@@ -4,36 +4,32 @@ package dev.pando.transport;
 public interface Connection {
 
     /**
-     * Queues a packet; never blocks.
+     * Queues a packet for sending. Never blocks.
      *
-     * @param group whom it is for at the other end; 0 is the first group
-     * @param packet must not change afterwards, nor any list or array in it
-     * @return false if it was dropped: the connection is closed, not yet open, or has too many bytes queued already
-     * @throws IllegalArgumentException if it is longer than a frame may be: more than 8 MiB beside one entry of the
-     *     largest size
+     * @param group the Raft group that the packet is for; 0 is the first group
+     * @param packet must not change afterwards, nor may any list or array in it
+     * @return false if the packet was dropped because the connection is closed or not yet open, or its queue is full
+     * @throws IllegalArgumentException if the packet exceeds the frame limit: 8 MiB plus one entry of the maximum size
      */
     boolean send(long group, Packet packet);
 
-    /**
-     * As {@link #send}, but may wait for {@link #flush}, or another packet's {@code send}, before it goes out: for whoever
-     * has several to send.
-     */
+    /** Like {@link #send}, but may hold the packet until the next {@link #flush} or {@code send}, to batch several. */
     default boolean gather(long group, Packet packet) {
         return send(group, packet);
     }
 
     /**
-     * Has what was gathered sent. Never blocks, but may write on the calling thread, which must hold no lock: to wake
-     * another takes longer.
+     * Sends the packets queued by {@link #gather}. Never blocks, but may write on the calling thread, which is faster
+     * than waking the writer thread. The caller must not hold a lock.
      */
     default void flush() {}
 
     /** Bytes that are queued and not yet handed to the network. */
     long queuedBytes();
 
-    /** Where the other end is, for messages to people. */
+    /** Returns the peer's address, for use in messages. */
     String remoteAddress();
 
-    /** Closes it after what is queued was sent, as far as that goes without waiting long. Idempotent. */
+    /** Closes the connection after a brief attempt to send the queued packets. Idempotent. */
     void close();
 }

@@ -2,51 +2,51 @@ package dev.pando.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/** Hears what happens to a connection: {@code opened}, then any number of {@code received}, then {@code closed}. */
+/** Receives a connection's events: {@code opened}, then any number of {@code received}, then {@code closed}. */
 public interface ConnectionHandler {
 
-    /** The other end has accepted. Only called at the end that connected. */
+    /** Called when the peer has accepted the handshake, only on the side that initiated the connection. */
     void opened(Connection connection, Verdict.Welcome welcome);
 
     void received(Connection connection, long group, Packet packet);
 
-    /** It is over, or never came about. Called exactly once. */
+    /** Called exactly once, when the connection has ended or could not be established. */
     void closed(Connection connection, CloseReason reason);
 
     /**
      * Why a connection ended.
      *
-     * @param kind for programs
-     * @param detail one sentence for a person
-     * @param refusal for programs, why it was {@link Kind#REFUSED}; otherwise null
+     * @param kind the category of the reason
+     * @param detail a human-readable explanation
+     * @param refusal the peer's rejection code if the kind is {@link Kind#REFUSED}, otherwise null
      */
     record CloseReason(Kind kind, String detail, Verdict.@Nullable Code refusal) {
-        /** For all kinds but {@link Kind#REFUSED}. */
+        /** Creates a reason of any kind except {@link Kind#REFUSED}. */
         public CloseReason(Kind kind, String detail) {
             this(kind, detail, null);
         }
 
-        /** The other end refused the hello. */
+        /** Returns the reason for a handshake that the peer rejected. */
         public static CloseReason refused(Verdict.Refusal refusal) {
             return new CloseReason(Kind.REFUSED, refusal.reason(), refusal.code());
         }
 
-        /** Whether the other end refused the hello, and would again: it is neither just starting, nor full. */
+        /** Returns whether the peer rejected the handshake permanently, not just because it is starting or busy. */
         public boolean isRefusedForGood() {
             return kind == Kind.REFUSED && refusal != Verdict.Code.CLOSED && refusal != Verdict.Code.BUSY;
         }
 
-        /** For programs. */
+        /** The category of a close reason. */
         public enum Kind {
-            /** This end closed it. */
+            /** This side closed the connection. */
             CLOSED_HERE,
-            /** The other end closed it, or the network broke it. */
+            /** The peer closed the connection, or the network broke it. */
             LOST,
-            /** Nobody answers at that address, or it does not resolve. */
+            /** Nothing responds at the address, or the address does not resolve. */
             UNREACHABLE,
-            /** The other end refused the hello; the detail is its reason. */
+            /** The peer rejected the handshake; the detail is its reason. */
             REFUSED,
-            /** What came is not this protocol, or breaks its bounds. */
+            /** The peer sent data that violates the protocol or its limits. */
             PROTOCOL
         }
     }

@@ -6,17 +6,17 @@ import dev.pando.core.membership.ProtocolLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first thing said on a connection.
+ * The handshake request: the first message on a connection.
  *
- * @param minLevel the lowest protocol level that the sender speaks: of a member that of its cluster
- * @param maxLevel the highest
- * @param cluster the sender's; {@link ClusterId#UNKNOWN} for a client or joiner that will take whichever it finds
- * @param sender the member that connects, null for a client
- * @param expected the member that should be at that address, null where it does not matter
- * @param maxEntryBytes the sender's bound for a payload; members must agree on it; 0 for a client
- * @param electionTimeoutMs the sender's; members must agree on it; 0 for a client
- * @param incarnation drawn by the sender's process at its start, so that two that claim to be one member are told apart;
- *     0 for a client
+ * @param minLevel the lowest protocol level that the sender accepts; for a member, its cluster's level
+ * @param maxLevel the highest protocol level that the sender supports
+ * @param cluster the sender's cluster; {@link ClusterId#UNKNOWN} for a client or joining member that accepts any
+ * @param sender the connecting member, or null for a client
+ * @param expected the member expected at the address, or null for any
+ * @param maxEntryBytes the sender's payload size limit, on which members must agree; 0 for a client
+ * @param electionTimeoutMs the sender's election timeout, on which members must agree; 0 for a client
+ * @param incarnation a random number generated at process start, which distinguishes two processes that claim the same
+ *     member id; 0 for a client
  */
 public record Hello(
         int minLevel,
@@ -28,20 +28,20 @@ public record Hello(
         int electionTimeoutMs,
         long incarnation) {
 
-    /** The highest protocol level that this version speaks. */
+    /** The highest protocol level that this version supports. */
     public static final int LEVEL = ProtocolLevel.HIGHEST;
 
-    /** Whether it is said by a member, or by somebody who is about to become one: clients have no options to agree on. */
+    /** Returns whether the sender is a member or about to become one. Clients send no settings to agree on. */
     public boolean isOfMember() {
         return sender != null || maxEntryBytes != 0;
     }
 
-    /** What a client says. */
+    /** Returns a client's hello. */
     public static Hello client(ClusterId cluster) {
         return client(cluster, null);
     }
 
-    /** What a client says that looks for a certain member, null for any. */
+    /** Returns the hello of a client that expects a specific member, or any member if {@code expected} is null. */
     public static Hello client(ClusterId cluster, @Nullable MemberId expected) {
         return new Hello(ProtocolLevel.LOWEST, LEVEL, cluster, null, expected, 0, 0, 0);
     }

@@ -14,157 +14,155 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes over a connection once it is open.
+ * A message sent over an open connection.
  *
- * <p>Requests carry an id that the sender chose; the reply, or {@link Refused}, gives it back. Appends need none: their
- * session and sequence number say which they are, on any connection.
+ * <p>A request carries an id chosen by the sender, which the reply or {@link Refused} echoes. Appends need no id: their
+ * session and sequence number identify them on any connection.
  */
 public sealed interface Packet {
 
-    /** A message of the rules. */
+    /** A Raft message. */
     record Raft(Message message) implements Packet {}
 
     /**
-     * Append these payloads as the session's sequence numbers from {@code firstSequence} on. Repeating it does no harm.
+     * Appends payloads under the session's sequence numbers from {@code firstSequence} on. Safe to retry.
      *
-     * <p>With no payloads at all it renews a client's session, which would expire otherwise: then the number counts for
-     * nothing. It renews what is open, and never opens anything.
+     * <p>With no payloads, it renews a client session that would otherwise expire, and the sequence number is ignored.
+     * It never opens a session.
      *
-     * @param session its random id
-     * @param opened the index of the entry that opened it: an id that was opened once more, by a request that came late,
-     *     is another session, in which this one's numbers say nothing
-     * @param forwarded by a member to the leader, for a client of its own. What a member sends without this is of its own session. A receiver
-     *     that does not lead refuses what comes from a member, rather than forward it again
-     * @param machine that they are commands for, 1 to 65,535; 0 for none
+     * @param session the session's random id
+     * @param opened the index of the entry that opened the session. If a delayed request reopens the same id, that is a
+     *     different session, in which these sequence numbers mean nothing
+     * @param forwarded whether a member forwards this to the leader for one of its clients; otherwise a member's append
+     *     belongs to its own session. A non-leader rejects an append from a member instead of forwarding it again
+     * @param machine the state machine that the payloads are commands for, 1 to 65,535; 0 for none
      * @param payloads at most {@link #MAX_PAYLOADS}
      */
     record Append(long session, long opened, long firstSequence, boolean forwarded, int machine, List<byte[]> payloads)
             implements Packet {
-        /** How many payloads one packet may carry: small ones take more memory than bytes on the wire. */
+        /** The most payloads in one packet. Limited because small payloads take more memory than wire bytes. */
         public static final int MAX_PAYLOADS = 1 << 18;
     }
 
     /**
-     * Open a session. Repeating it does no harm. Answered by {@link SessionOpened} or {@link Refused}; where
-     * {@code forwarded}, only by {@link Refused}, since the sender sees for itself that the entry was applied.
+     * Opens a session. Safe to retry. Answered by {@link SessionOpened} or {@link Refused}; if {@code forwarded}, only
+     * by {@link Refused}, since the sender sees the entry when it is applied.
      *
-     * @param owner the member whose own callers it serves, null for a client's
-     * @param ttlMs how much replicated time may pass after the latest entry of a client's session before it expires; the
-     *     leader keeps it within bounds. 0 for a member's session, which lives as long as its membership
+     * @param owner the member whose local callers use the session, or null for a client session
+     * @param ttlMs the replicated time after its latest entry at which a client session expires; the leader clamps it.
+     *     0 for a member's session, which lasts as long as the membership
      */
     record OpenSession(
             long requestId, long session, @Nullable MemberId owner, long ttlMs, boolean forwarded) implements Packet {}
 
     /**
-     * The session is open: its first sequence number is 1.
+     * Confirms that a session is open. Its first sequence number is 1.
      *
-     * @param index where the entry stands that opened it: what is appended in it says so
+     * @param index the index of the entry that opened it, which the session's appends must cite
      */
     record SessionOpened(long requestId, long session, long index) implements Packet {}
 
     /**
-     * Some appends of a session have been committed: {@code count} sequence numbers from {@code firstSequence} on have
-     * as many indexes from {@code firstIndex} on, all with this term. A count of 0 says that the session was renewed by
-     * the entry at {@code firstIndex}.
+     * Confirms that appends are committed: {@code count} sequence numbers from {@code firstSequence} on received
+     * consecutive indexes from {@code firstIndex} on, all in this term. A count of 0 means that the entry at
+     * {@code firstIndex} renewed the session.
      */
     record Appended(long session, long firstSequence, int count, long firstIndex, long term) implements Packet {}
 
     /**
-     * What came of commands of a client's session: {@code outcomes.size()} of them have the sequence numbers from
-     * {@code firstSequence} on, and the machines of the member that says so have carried them out. Takes the place of
-     * {@link Appended} for commands.
+     * The results of a client session's commands, with consecutive sequence numbers from {@code firstSequence} on,
+     * which the sender's state machines have applied. Sent instead of {@link Appended} for commands.
      *
-     * @param outcomes at most {@link #MAX_OUTCOMES}, as machines' members keep them for whoever asks again: a first byte says
-     *     whether what follows is a result or the reason of a refusal. Empty where the outcome can't be said: it is not known
-     *     any more, or too large
+     * @param outcomes at most {@link #MAX_OUTCOMES}, encoded as members store them for retries: the first byte says
+     *     whether a result or a rejection reason follows. An outcome is empty if it is no longer known or too large
      */
     record CommandResults(long session, long firstSequence, List<byte[]> outcomes) implements Packet {
-        /** How many outcomes one packet may carry. */
+        /** The most outcomes in one packet. */
         public static final int MAX_OUTCOMES = 1 << 12;
     }
 
     /**
-     * Appends of a session from {@code firstSequence} on were not taken by the member that says so.
+     * Reports that the sender rejected a session's appends from {@code firstSequence} on.
      *
-     * @param expected the sequence number that it would take next, 0 where that is not the trouble
+     * @param expected the sequence number that the sender expects next, or 0 if the order is not the problem
      */
     record AppendRefused(long session, long firstSequence, Refusal refusal, long expected) implements Packet {}
 
-    /** A request was not carried out, and will not be. */
+    /** Reports that a request was rejected and will not take effect. */
     record Refused(long requestId, Refusal refusal) implements Packet {}
 
     /**
-     * Why not.
+     * The reason for a rejection.
      *
-     * @param leader the address of who may know better, null where not known
-     * @param detail one sentence for a person
+     * @param leader the address of the presumed leader, or null if unknown
+     * @param detail a human-readable explanation
      */
     record Refusal(Code code, @Nullable String leader, String detail) {
-        /** For programs. The ordinals are part of the protocol: append only. */
+        /** The rejection code. The ordinals are part of the protocol: only append new constants. */
         public enum Code {
-            /** Ask the leader. */
+            /** The member is not the leader. Send the request to the leader. */
             NOT_LEADER,
-            /** Nobody leads at the moment. Ask again. */
+            /** There is currently no leader. Retry. */
             NO_LEADER,
-            /** Not now. Ask again. */
+            /** The member cannot take the request now. Retry. */
             BUSY,
             /** The sequence number is not the session's next. */
             OUT_OF_SEQUENCE,
-            /** There is no such session (any more). */
+            /** The session does not exist, or no longer does. */
             NO_SESSION,
-            /** It makes no sense, or is not allowed; asking again won't help. */
+            /** The request is invalid or not allowed. Retrying does not help. */
             INVALID,
             /** The member is closing or has failed. */
             CLOSED,
-            /** The configuration that a change was made from is not the current one any more. */
+            /** The change was based on a configuration that is no longer current. */
             STALE,
-            /** The member's machines have stopped; another member's may not have. */
+            /** The member's state machines have halted; another member's may still run. */
             HALTED
         }
     }
 
     /**
-     * Which index must be applied for a read to be linearizable? Answered by {@link ReadIndexReply}.
+     * Asks which index must be applied for a read to be linearizable. Answered by {@link ReadIndexReply}.
      *
-     * @param leaseSuffices whether the leader may answer without asking a quorum as long as it holds a lease (§6.4.1)
+     * @param leaseSuffices whether a leader that holds a lease may respond without contacting a quorum (§6.4.1)
      */
     record ReadIndex(long requestId, boolean leaseSuffices, boolean forwarded) implements Packet {}
 
     record ReadIndexReply(long requestId, long index) implements Packet {}
 
     /**
-     * Ask a machine of the receiver. Answered by {@link QueryReply} or {@link Refused}. Changes nothing.
+     * A read-only query to one of the receiver's state machines. Answered by {@link QueryReply} or {@link Refused}.
      *
-     * @param machine 1 to 65,535
-     * @param freshness what the answer has to see
-     * @param query as the machine's codec of commands writes it
+     * @param machine the state machine's number, 1 to 65,535
+     * @param freshness the required consistency
+     * @param query the query, encoded by the state machine's command codec
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Query(long requestId, int machine, Freshness freshness, byte[] query) implements Packet {
-        /** What an answer has to see. */
+        /** The consistency of a query. */
         public enum Freshness {
-            /** All that was committed before it was asked. */
+            /** The query sees everything committed before it was sent. */
             LINEARIZABLE,
-            /** No more than what the receiver has applied. */
+            /** The query sees whatever the receiver has applied. */
             LOCAL,
-            /** As {@link #LINEARIZABLE}, where the leader may rely on its lease (§6.4.1). */
+            /** Like {@link #LINEARIZABLE}, but the leader may rely on its lease (§6.4.1). */
             LEASE
         }
     }
 
-    /** @param result as the machine's codec of results writes it; at most {@link #MAX_BYTES} */
+    /** @param result encoded by the state machine's result codec; at most {@link #MAX_BYTES} */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record QueryReply(long requestId, byte[] result) implements Packet {
-        /** How large the result of one query or command may be. */
+        /** The maximum size of the result of one query or command. */
         public static final int MAX_BYTES = 4 << 20;
     }
 
     /**
-     * Let this server in. Repeating it does no harm. Answered by {@link Joining}.
+     * Asks to add a server to the cluster. Safe to retry. Answered by {@link Joining}.
      *
-     * @param isReplica whether it is to stay without a vote
-     * @param replaced who goes as it comes, since its disk is lost; null if nobody does
-     * @param highestLevel the highest protocol level that the server speaks
+     * @param isReplica whether it joins as a non-voting read replica
+     * @param replaced the member that it replaces because that member's disk is lost, or null
+     * @param highestLevel the highest protocol level that the server supports
      */
     record Join(
             long requestId,
@@ -175,49 +173,49 @@ public sealed interface Packet {
             boolean forwarded)
             implements Packet {}
 
-    /** The server is a learner, replica or voter from the configuration at {@code index} on, which has committed. */
+    /** Confirms that the server is a learner, replica or voter as of the committed configuration at {@code index}. */
     record Joining(long requestId, ClusterId cluster, long index) implements Packet {}
 
-    /** Change the membership. Repeating it does no harm. Answered by {@link Reconfigured}. */
+    /** Changes the membership. Safe to retry. Answered by {@link Reconfigured}. */
     record Reconfigure(long requestId, Reconfiguration reconfiguration, boolean forwarded) implements Packet {}
 
-    /** The configuration at {@code index}, which has committed, is as it was asked for. */
+    /** Confirms that the committed configuration at {@code index} contains the requested change. */
     record Reconfigured(long requestId, long index, Configuration configuration) implements Packet {}
 
-    /** The receiver is to leave its cluster and stop. Answered by {@link Left} when that is done. */
+    /** Asks the receiver to leave its cluster and stop. Answered by {@link Left} once it has left. */
     record Leave(long requestId) implements Packet {}
 
     record Left(long requestId) implements Packet {}
 
     /**
-     * Hand leadership over (§3.10). Answered by {@link Transferred} when that has come about, or nobody can say whether it
-     * has; by {@link Refused} when it has not. Repeating one with a target does no harm; without a target it may hand
-     * leadership on once more.
+     * Transfers leadership (§3.10). Answered by {@link Transferred} if the transfer succeeded or its result is unknown,
+     * and by {@link Refused} if it failed. Safe to retry with a target; without one, a retry may transfer leadership
+     * again.
      *
-     * @param target null for whichever other voter is furthest
+     * @param target the new leader, or null for the most up-to-date other voter
      */
     record Transfer(long requestId, @Nullable MemberId target, boolean forwarded) implements Packet {}
 
     /**
-     * Leadership was handed over.
+     * Reports the end of a leadership transfer.
      *
-     * @param term the latest that the sender knows of
-     * @param leader who leads in it; null where the sender does not know how the transfer has ended
+     * @param term the latest term that the sender knows
+     * @param leader the leader of that term, or null if the sender does not know the transfer's result
      */
     record Transferred(long requestId, long term, @Nullable MemberId leader) implements Packet {}
 
-    /** How are you? Answered by {@link StatusReply}. */
+    /** Requests the receiver's status. Answered by {@link StatusReply}. */
     record Status(long requestId, boolean forwarded) implements Packet {}
 
     /**
-     * How a member sees its cluster.
+     * A member's view of its cluster.
      *
-     * @param leader null where not known
-     * @param canCommit whether, as far as is known, an append would be committed now
+     * @param leader the leader, or null if unknown
+     * @param canCommit whether an append is expected to commit now
      * @param level the cluster's protocol level
-     * @param machines of the member that says so; null if it has none
-     * @param obstacle why an append would not be committed now; empty if it would be
-     * @param vitals of the member that says so
+     * @param machines the status of the sender's state machines, or null if it has none
+     * @param obstacle why an append would not commit now; empty if it would
+     * @param vitals the sender's metrics and recent events
      */
     record StatusReply(
             long requestId,
@@ -237,7 +235,7 @@ public sealed interface Packet {
             Vitals vitals)
             implements Packet {
 
-        /** The same, as the answer to another request. */
+        /** Returns a copy that answers another request. */
         public StatusReply withRequestId(long id) {
             return new StatusReply(
                     id,
@@ -259,27 +257,27 @@ public sealed interface Packet {
     }
 
     /**
-     * What a member measures and has seen. Versions may differ in what that is: whoever reads it leaves out what it does not know.
+     * A member's metrics and recent events. They may differ between versions; readers ignore what they do not know.
      *
-     * @param figures by name; at most {@link #MAX_FIGURES}
-     * @param events the latest, oldest first; at most {@link #MAX_EVENTS}
+     * @param figures the metrics by name; at most {@link #MAX_FIGURES}
+     * @param events the latest events, oldest first; at most {@link #MAX_EVENTS}
      */
     record Vitals(Map<String, Long> figures, List<MemberEvent> events) {
         public static final int MAX_FIGURES = 1_000;
         public static final int MAX_EVENTS = 1_000;
 
-        /** Nothing is known. */
+        /** No metrics and no events. */
         public static final Vitals NONE = new Vitals(Map.of(), List.of());
     }
 
     /**
-     * Something that happened, as a member saw it.
+     * An event that a member observed.
      *
-     * @param number the member's events are counted from 1 on
-     * @param atMs since the member was started
-     * @param kind a word for programs
-     * @param about who it is about; null where it is about nobody
-     * @param detail one sentence for a person
+     * @param number the event's number on that member, from 1
+     * @param atMs milliseconds since the member started
+     * @param kind a machine-readable name
+     * @param about the member concerned, or null
+     * @param detail a human-readable description
      */
     record MemberEvent(
             long number,
@@ -290,23 +288,23 @@ public sealed interface Packet {
             String detail) {}
 
     /**
-     * How the machines of a member are doing.
+     * The status of a member's state machines.
      *
-     * @param appliedIndex up to where they have carried out the log
-     * @param haltedIndex the entry that could not be carried out, 0 if there is none
-     * @param trouble why not; empty if there is none
+     * @param appliedIndex the index up to which they have applied the log
+     * @param haltedIndex the entry that could not be applied, or 0
+     * @param trouble why it could not be applied; empty if there is no such entry
      */
     record MachinesStatus(long appliedIndex, long haltedIndex, String trouble) {}
 
     /**
-     * How a member is doing.
+     * The status of one member.
      *
      * @param role {@code leader}, {@code voter} or {@code learner}
      * @param state {@code ok}, {@code probing}, {@code catching-up}, {@code unreachable} or {@code unknown}
-     * @param matchIndex up to where its log is durable and agrees with the leader's, -1 where not known
-     * @param lastContactMs since the leader heard from it, -1 where not known
-     * @param roundTripMicros from a request of the leader until its answer, -1 where not known
-     * @param level the highest protocol level that it is known to know; 0 where not known
+     * @param matchIndex the index up to which its log is durable and matches the leader's; -1 if unknown
+     * @param lastContactMs milliseconds since the leader last heard from it; -1 if unknown
+     * @param roundTripMicros the round-trip time of the leader's requests to it; -1 if unknown
+     * @param level the highest protocol level that it is known to support; 0 if unknown
      */
     record MemberStatus(
             MemberId id,
@@ -319,87 +317,92 @@ public sealed interface Packet {
             int level) {}
 
     /**
-     * Send committed entries from this index on.
+     * Requests a stream of committed entries from {@code fromIndex} on.
      *
-     * @param follow go on when the last committed one has been sent; otherwise end there
-     * @param creditBytes of records that may be sent before more credit is given; one entry may go beyond
+     * @param follow whether to keep streaming after the last committed entry instead of ending there
+     * @param creditBytes the record bytes that may be sent until more credit is granted; one entry may exceed it
      */
     record Tail(long requestId, long fromIndex, boolean follow, long creditBytes) implements Packet {}
 
-    /** More may be sent. */
+    /** Grants a stream more flow-control credit. */
     record TailCredit(long requestId, long bytes) implements Packet {}
 
-    /** Send no more. */
+    /** Cancels a stream. */
     record TailCancel(long requestId) implements Packet {}
 
     record TailEntries(long requestId, List<LogEntry> entries) implements Packet {}
 
-    /** All that was asked for has been sent, up to and including this index. */
+    /** Ends a stream: all requested entries up to and including {@code lastIndex} were sent. */
     record TailEnd(long requestId, long lastIndex) implements Packet {}
 
-    /** Which snapshot do you have? Answered by {@link SnapshotOffer}, or {@link Refused} if none reaches that far. */
+    /**
+     * Asks for a snapshot that covers {@code minIndex}. Answered by {@link SnapshotOffer}, or by {@link Refused} if
+     * there is none.
+     */
     record SnapshotQuery(long requestId, long minIndex) implements Packet {}
 
     /**
-     * A snapshot that can be fetched, for as long as it is read again and again.
+     * Offers a snapshot, which stays available as long as the receiver keeps reading it.
      *
-     * @param point what it stands for
-     * @param snapshot its id: copies have the same
-     * @param fileBytes how many bytes there are to fetch
+     * @param point the log prefix that it covers
+     * @param snapshot its id, which all copies share
+     * @param fileBytes the size of its file
      */
     record SnapshotOffer(long requestId, SnapshotPoint point, long snapshot, long fileBytes) implements Packet {}
 
     /**
-     * Send a piece of a snapshot. Answered by {@link SnapshotPiece}, or {@link Refused} if it is not there any more.
+     * Requests a chunk of a snapshot. Answered by {@link SnapshotPiece}, or by {@link Refused} if the snapshot is gone.
      *
-     * @param position in its file
+     * @param position the byte offset in its file
      */
     record SnapshotRead(long requestId, long snapshot, long position, int maxBytes) implements Packet {
-        /** How much may be asked for at once: heartbeats wait behind it. */
+        /** The maximum chunk size, limited because heartbeats queue behind a chunk. */
         public static final int MAX_BYTES = 256 << 10;
     }
 
     /**
-     * A piece of a snapshot: shorter than was asked for only at its end.
+     * A chunk of a snapshot. It is shorter than requested only at the end of the file.
      *
-     * @param bytes must not change; whoever reads it reads a {@linkplain ByteBuffer#duplicate duplicate}
+     * @param bytes must not change; read it through a {@linkplain ByteBuffer#duplicate duplicate}
      */
     record SnapshotPiece(long requestId, long snapshot, long position, ByteBuffer bytes) implements Packet {}
 
     /**
-     * What do you have stored there, committed or not? A member asks whose own log is damaged. Answered by {@link Stored}, or {@link
-     * Refused}.
+     * Requests stored entries, committed or not, to repair the sender's corrupt log. Answered by {@link Stored} or
+     * {@link Refused}.
      *
-     * @param fromIndex the first, 1 or more
-     * @param toIndex the last that is wanted; fewer may come
+     * @param fromIndex the first index, 1 or more
+     * @param toIndex the last index wanted; the reply may end earlier
      */
     record ReadStored(long requestId, long fromIndex, long toIndex) implements Packet {
-        /** So many bytes of records are given at once, and one entry however large it is. */
+        /** The most record bytes in one reply. A larger entry is sent alone. */
         public static final int MAX_BYTES = 512 << 10;
     }
 
     /**
-     * Entries as they stand in a member's log.
+     * Entries as stored in the sender's log.
      *
-     * @param termBefore of the entry before the first, or of the last, where that was asked for which follows it; 0 if there is none
-     * @param entries without gaps from the first that was asked for; none if the log ends before it, or has dropped it
-     * @param lastIndex of the log
-     * @param leadsInTerm the term that the sender is the leader of; 0 if it is none
+     * @param termBefore the term of the entry before the first requested one, even if the log ends there; 0 if there is
+     *     no such entry
+     * @param entries contiguous from the first requested index; empty if the log ends before it or has compacted it
+     * @param lastIndex the last index of the sender's log
+     * @param leadsInTerm the term in which the sender is the leader, or 0 if it is not the leader
      */
     record Stored(long requestId, long termBefore, List<LogEntry> entries, long lastIndex, long leadsInTerm)
             implements Packet {}
 
-    /** In which term are you? A member asks that has lost its own, and its vote. Answered by {@link TermReply}. */
+    /** Asks for the receiver's term. Sent by a member that lost its term and vote. Answered by {@link TermReply}. */
     record TermQuery(long requestId) implements Packet {}
 
     /**
-     * A member's term, and who may be a candidate by what it knows.
+     * A member's term, and the servers that it considers possible candidates.
      *
-     * @param leads whether it is that term's leader. Then it appends something now, so that a later reply can say that it is committed
-     * @param lastIndex of its log
-     * @param configurationIndex of the latest configuration that it knows to be committed
-     * @param voters how many are voters in that configuration, or in any after it in its log
-     * @param servers of all of these
+     * @param leads whether the sender is that term's leader. If so it appends an entry now, so that a later reply can
+     *     show the entry as committed
+     * @param lastIndex the last index of its log
+     * @param configurationIndex the index of the latest configuration that it knows to be committed
+     * @param voters the number of servers that vote in that configuration or any later one in its log
+     * @param servers the servers of all those configurations
      */
     record TermReply(
             long requestId,

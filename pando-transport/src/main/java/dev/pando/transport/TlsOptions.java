@@ -5,21 +5,21 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who an end of a connection is, and whom it trusts: mutual TLS 1.3 from three PEM files. They are read again when a
- * connection is opened, and every {@link #checkInterval}: new ones take effect without a restart. While what is in them can't
- * be used (half-written, or a key without its certificate) the ones of before stay in use, and the log says why.
+ * Settings for mutual TLS 1.3, from three PEM files. The files are reloaded whenever a connection is opened and every
+ * {@link #checkInterval}, so new certificates take effect without a restart. If the new files are unusable
+ * (half-written, or a key without its certificate), the previous ones stay in use and the reason is logged.
  *
- * <p>Members and clients of one cluster have certificates of the same authorities. What tells a member's from a client's is
- * {@link #memberMark}: only who has it may answer as a member, and connect as one.
+ * <p>Members and clients of a cluster have certificates from the same certificate authorities (CAs). Only a certificate
+ * that contains the {@link #memberMark} may accept connections or connect as a member.
  *
- * @param certificate a file with this end's certificate first, and those of intermediate authorities after it
- * @param key a file with its private key, not encrypted: {@code PRIVATE KEY}, {@code RSA PRIVATE KEY} or {@code EC PRIVATE
- *     KEY}
- * @param authorities a file with the certificates of all authorities that are trusted, one or more
- * @param expectedName what certificates of members must be for; null for the host that was dialled
- * @param memberMark a name that only members' certificates have among their alternative names, as {@code openssl} writes it:
+ * @param certificate a file with this process's certificate, followed by any intermediate CA certificates
+ * @param key a file with the unencrypted private key: {@code PRIVATE KEY}, {@code RSA PRIVATE KEY} or
+ *     {@code EC PRIVATE KEY}
+ * @param authorities a file with the certificates of one or more trusted CAs
+ * @param expectedName the name that members' certificates must be valid for; null for the host being connected to
+ * @param memberMark a subject alternative name that only members' certificates have, in {@code openssl} notation:
  *     {@code URI:…} or {@code DNS:…}
- * @param checkInterval how often the files are looked at, besides when a connection is opened
+ * @param checkInterval how often the files are checked for changes, in addition to each new connection
  */
 public record TlsOptions(
         Path certificate,
@@ -29,39 +29,47 @@ public record TlsOptions(
         String memberMark,
         Duration checkInterval) {
 
-    /** The {@link #memberMark} unless another one is said. */
+    /** The default {@link #memberMark}. */
     public static final String MEMBER = "URI:pando:member";
 
-    /** @throws IllegalArgumentException if a value can't work; says which and why */
+    /** @throws IllegalArgumentException if a value is invalid */
     public TlsOptions {
         if (!memberMark.startsWith("URI:") && !memberMark.startsWith("DNS:")) {
-            throw new IllegalArgumentException("What marks members' certificates is one of their alternative names, as"
-                    + " URI:… or DNS:…, not '" + memberMark + "'.");
+            throw new IllegalArgumentException("The member mark must be a subject alternative name of the form URI:… or DNS:…, not '" + memberMark + "'.");
         }
         if (expectedName != null) {
             expectedName = new Address(expectedName, 0).host();
         }
         if (checkInterval.toMillis() < 1 || checkInterval.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException("checkInterval is 1 ms to 1 day, not " + checkInterval + ".");
+            throw new IllegalArgumentException("checkInterval must be 1 ms to 1 day, not " + checkInterval + ".");
         }
     }
 
-    /** All else as it is by default: members' certificates are for the host that was dialled, and have {@link #MEMBER}. */
+    /**
+     * Returns options with the defaults: a member's certificate must be valid for the host being connected to and
+     * contain {@link #MEMBER}.
+     */
     public static TlsOptions of(Path certificate, Path key, Path authorities) {
         return new TlsOptions(certificate, key, authorities, null, MEMBER, Duration.ofSeconds(10));
     }
 
-    /** For certificates that all members have alike, or that don't say at which host they are. */
+    /**
+     * Returns a copy that verifies members' certificates against this name instead of their host. Use it if members
+     * share a certificate or their certificates contain no host names.
+     */
     public TlsOptions expectedName(String name) {
         return new TlsOptions(certificate, key, authorities, name, memberMark, checkInterval);
     }
 
-    /** For authorities that can't put {@link #MEMBER} into certificates. The same on all members and clients. */
+    /**
+     * Returns a copy with another member mark, for CAs that cannot issue {@link #MEMBER}. All members and clients must
+     * use the same mark.
+     */
     public TlsOptions memberMark(String mark) {
         return new TlsOptions(certificate, key, authorities, expectedName, mark, checkInterval);
     }
 
-    /** 10 s by default; 1 ms to 1 day. */
+    /** Returns a copy with another check interval: 1 ms to 1 day, 10 s by default. */
     public TlsOptions checkInterval(Duration interval) {
         return new TlsOptions(certificate, key, authorities, expectedName, memberMark, interval);
     }

@@ -4,74 +4,74 @@ import dev.pando.core.membership.ProtocolLevel;
 import java.io.IOException;
 
 /**
- * Carries packets between members, and between clients and members. TCP in production, simulated in tests.
+ * Carries packets between members, and between clients and members. Production uses TCP; tests use a simulation.
  *
- * <p>Packets of one connection arrive in order, each once, or the connection is closed; what was sent shortly before
- * it closed may or may not have arrived. Handlers are called by the transport's threads, one call at a time for each
- * connection, and must return quickly.
+ * <p>A connection delivers packets in order and exactly once until it closes. Packets sent shortly before it closed may
+ * or may not have arrived. The transport's threads call the handlers, one call at a time per connection, and handlers
+ * must return quickly.
  */
 public interface Transport extends AutoCloseable {
 
     /**
-     * Accepts connections.
+     * Starts accepting connections.
      *
-     * @param address to bind, {@code host:port}; port 0 for any free one, an empty host for loopback
-     * @throws java.net.BindException if the port is taken; says which
-     * @throws IOException if the address does not resolve or is not this machine's; says so
-     * @throws IllegalArgumentException if it is no address, see {@link Address#parse}
+     * @param address the {@code host:port} to bind; port 0 picks a free port, and an empty host means loopback
+     * @throws java.net.BindException if the port is in use
+     * @throws IOException if the address does not resolve or is not local
+     * @throws IllegalArgumentException if the address is malformed; see {@link Address#parse}
      */
     Listening listen(String address, Acceptor acceptor) throws IOException;
 
     /**
-     * Opens a connection. Returns at once; the handler hears {@code opened}, or {@code closed} with the reason, perhaps
-     * before this returns. Nothing about the address makes it throw: it may come from a configuration, and what is wrong
-     * with it is heard as {@code UNREACHABLE}.
+     * Opens a connection without blocking. The handler receives {@code opened} or {@code closed}, possibly before this
+     * method returns. An invalid address does not throw, because it may come from the cluster's configuration; the
+     * handler is told {@code UNREACHABLE} instead.
      *
-     * @param address {@code host:port}, an empty host for loopback; resolved now
+     * @param address {@code host:port}, resolved on each call; an empty host means loopback
      */
     Connection connect(String address, Hello hello, ConnectionHandler handler);
 
-    /** What has gone over all connections so far. Called by any thread. */
+    /** Returns the traffic totals of all connections. Thread-safe. */
     default Traffic traffic() {
         return Traffic.UNKNOWN;
     }
 
-    /** Closes all connections and everything that listens. */
+    /** Closes all connections and listeners. */
     @Override
     void close();
 
     /**
-     * What a transport carries; -1 for what it does not count.
+     * Traffic counters; -1 for a value that the transport does not count.
      *
-     * @param connections that are open now
-     * @param sentBytes since the transport was made, those included that are about to be sent
-     * @param receivedBytes since the transport was made
+     * @param connections the number of open connections
+     * @param sentBytes bytes sent or queued since the transport was created
+     * @param receivedBytes bytes received since the transport was created
      */
     record Traffic(long connections, long sentBytes, long receivedBytes) {
         public static final Traffic UNKNOWN = new Traffic(-1, -1, -1);
     }
 
-    /** Something that accepts connections. */
+    /** A listener that accepts connections. */
     interface Listening extends AutoCloseable {
         /** The port that is bound. */
         int port();
 
-        /** Accepts no more; connections that were accepted are closed too. */
+        /** Stops accepting and closes the accepted connections. */
         @Override
         void close();
     }
 
     /** Decides who may connect. Called by the transport's threads. */
     interface Acceptor {
-        /** Answers a hello. A refused connection is closed when the refusal was sent. */
+        /** Accepts or rejects a handshake. A rejected connection is closed once the rejection is sent. */
         Verdict greet(Hello hello);
 
-        /** The highest protocol level that it speaks. */
+        /** Returns the highest protocol level that this acceptor supports. */
         default int highestLevel() {
             return ProtocolLevel.HIGHEST;
         }
 
-        /** A connection was welcomed: who handles it. Called before anything is received on it. */
+        /** Returns the handler for an accepted connection. Called before any packet is received on it. */
         ConnectionHandler accepted(Connection connection, Hello hello);
     }
 }

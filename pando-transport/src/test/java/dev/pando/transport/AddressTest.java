@@ -87,8 +87,8 @@ final class AddressTest {
     void aNameThatDoesNotResolveSaysSo() {
         assertThatThrownBy(() -> Address.parse("nobody.invalid:1").resolve())
                 .isInstanceOf(UnknownHostException.class)
-                .hasMessage("The host 'nobody.invalid' does not resolve to an address: check its spelling and the name"
-                        + " service.");
+                .hasMessage("The host 'nobody.invalid' does not resolve to an address: check its spelling and your "
+                        + "DNS settings.");
     }
 
     @Test

@@ -9,18 +9,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries that travel together, as a list that knows their bytes. Immutable.
+ * An immutable batch of entries that knows its size in bytes.
  *
- * <p>It holds {@linkplain EntryRun runs}, and makes an object for an entry only when that is asked for. Each member goes through entries a dozen
- * times on their way to its disk and its machines: whoever does that for all of them takes {@link #runsOf}.
+ * <p>It holds {@linkplain EntryRun runs} and creates a {@link LogEntry} only on demand. A member iterates over entries
+ * many times on their way to the disk and the state machines, so code that visits all of them should use
+ * {@link #runsOf}.
  */
 public final class Entries extends AbstractList<LogEntry> {
-    /** No entry. */
+    /** The empty list. */
     public static final Entries NONE = wrap();
 
     private final EntryRun[] runs;
 
-    /** For each run but the first, how many entries are before it; null where there is no second. */
+    /** For each run but the first, the number of entries before it; null if there are fewer than two runs. */
     private final int @Nullable [] starts;
 
     private final int size;
@@ -47,7 +48,7 @@ public final class Entries extends AbstractList<LogEntry> {
         return new Entries(runs);
     }
 
-    /** The list itself where it is of this class, otherwise a copy. */
+    /** Returns the list itself if it is an {@code Entries}, otherwise a copy. */
     public static Entries of(List<LogEntry> entries) {
         if (entries instanceof Entries same) {
             return same;
@@ -60,12 +61,12 @@ public final class Entries extends AbstractList<LogEntry> {
         return builder.build();
     }
 
-    /** All of the entries, in their order. Not a copy: must not be changed. */
+    /** Returns the entries as runs, in order. The array is not a copy and must not be modified. */
     public static EntryRun[] runsOf(List<LogEntry> entries) {
         return of(entries).runs;
     }
 
-    /** Of all records together, headers included. */
+    /** Returns the total size of the records, including headers. */
     public static long bytesOf(List<LogEntry> entries) {
         return of(entries).bytes;
     }
@@ -133,24 +134,24 @@ public final class Entries extends AbstractList<LogEntry> {
         };
     }
 
-    /** Gathers entries, and finds the runs among them. For one thread. */
+    /** Collects entries and groups them into runs. Not thread-safe. */
     public static final class Builder {
         private EntryRun[] runs = NONE.runs;
         private int runCount;
         private int size;
 
-        /** Of the run that may still grow; null if there is none. */
+        /** The first entry of the open run, or null if there is none. */
         private @Nullable LogEntry first;
 
-        // Of that run: how many entries it has, and where in their array the last begins and ends.
+        // The open run's entry count, and the start and end offsets of its last record.
         private int runSize;
         private int lastOffset;
         private int end;
 
-        /** Has no entry yet. */
+        /** Creates an empty builder. */
         public Builder() {}
 
-        /** How many entries it has. */
+        /** Returns the number of entries added. */
         public int size() {
             return size;
         }
@@ -168,9 +169,9 @@ public final class Entries extends AbstractList<LogEntry> {
         }
 
         /**
-         * Adds a record, which is read as by {@link LogEntry#decode}.
+         * Verifies a record as {@link LogEntry#decode} does, and adds it.
          *
-         * @return its length
+         * @return the record's length
          */
         public int decode(long group, byte[] bytes, int offset, int limit) throws InvalidEntryException {
             int length = LogEntry.verify(group, bytes, offset, limit);
@@ -178,7 +179,7 @@ public final class Entries extends AbstractList<LogEntry> {
             return length;
         }
 
-        /** A record that is known to be right. */
+        /** Adds a record that is known to be valid. */
         void add(byte[] bytes, int offset, int length) {
             boolean isNext = first != null
                     && bytes == first.bytes()
@@ -211,10 +212,10 @@ public final class Entries extends AbstractList<LogEntry> {
             runs[runCount++] = run;
         }
 
-        /** What it has by now; more may be added afterwards. */
+        /** Returns the entries added so far. More may be added afterwards. */
         public Entries build() {
             endRun();
-            // An array that is full is never written to again.
+            // A full array is never written to again, so it can be shared.
             return size == 0 ? NONE : wrap(runCount == runs.length ? runs : Arrays.copyOf(runs, runCount));
         }
     }

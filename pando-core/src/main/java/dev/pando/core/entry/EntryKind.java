@@ -1,13 +1,13 @@
 package dev.pando.core.entry;
 
-/** What an entry is for. The codes are part of the format on disk and on the wire, and never change. */
+/** The type of a log entry. The codes are part of the storage and wire formats and never change. */
 public enum EntryKind {
     /**
-     * Of no session: appended by each new leader, so that entries of earlier terms can commit (§3.6.2, §6.4). Of a session:
-     * renews it (§6.3).
+     * An empty entry. A new leader appends one without a session so that entries of earlier terms can commit (§3.6.2,
+     * §6.4). With a session, it renews that session (§6.3).
      */
     NOOP(1),
-    /** A user's payload. */
+    /** An application payload. */
     DATA(2),
     /** A configuration, in effect from when it is appended (§4.1). */
     CONFIG(3),
@@ -20,7 +20,7 @@ public enum EntryKind {
         this.code = code;
     }
 
-    /** One byte in the record. */
+    /** Returns the byte that represents this kind in a record. */
     public int code() {
         return code;
     }
@@ -30,14 +30,14 @@ public enum EntryKind {
         return code >= NOOP.code && code <= SESSION.code;
     }
 
-    /** @throws IllegalArgumentException if no kind has this code: the record is of a newer format, or damaged */
+    /** @throws IllegalArgumentException if the code is unknown: the record is corrupt or has a newer format */
     public static EntryKind ofCode(int code) {
         return switch (code) {
             case 1 -> NOOP;
             case 2 -> DATA;
             case 3 -> CONFIG;
             case 4 -> SESSION;
-            default -> throw new IllegalArgumentException("No kind of entry has the code " + code + ".");
+            default -> throw new IllegalArgumentException("Unknown entry kind " + code + ".");
         };
     }
 }

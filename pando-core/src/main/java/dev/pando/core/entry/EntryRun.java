@@ -4,16 +4,17 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
- * Entries whose records stand one after the other in one array, and that are alike: they have the same term, time, session and machine, and their
- * indexes follow one another, as do their sequence numbers if they have any. So the first says what there is to know of all but their payloads. Only {@link EntryKind#DATA}
- * comes in runs of more than one. Never empty; immutable.
+ * An immutable, non-empty sequence of entries whose records are adjacent in one array and differ only in payload. They
+ * share term, time, session and state machine, and have consecutive indexes and sequence numbers (if any), so the first
+ * entry describes them all. Only {@link EntryKind#DATA} entries form runs of more than one.
  *
- * <p>Where one run ends and the next begins depends on how entries have travelled, and differs between members: no state may depend on it.
+ * <p>Run boundaries depend on how entries were batched and differ between members, so no state may depend on them.
  *
- * <p>A <em>position</em> is where a record begins, in bytes from the beginning of the run. The next is {@link #lengthAt} further on.
+ * <p>A <em>position</em> is the byte offset of a record within the run. The next record starts {@link #lengthAt} bytes
+ * later.
  */
 public final class EntryRun {
-    /** An entry in the middle is found by going through those before it. */
+    /** Limits a run's length, because finding an entry in it is a linear scan. */
     static final int MAX_SIZE = 256;
 
     private final LogEntry first;
@@ -34,27 +35,27 @@ public final class EntryRun {
         return last;
     }
 
-    /** How many entries there are. */
+    /** Returns the number of entries. */
     public int size() {
         return size;
     }
 
-    /** Of all records together, headers included. */
+    /** Returns the total size of the records, including headers. */
     public int bytes() {
         return last.offset() + last.length() - first.offset();
     }
 
-    /** Bytes of the record at a position. */
+    /** Returns the length of the record at a position. */
     public int lengthAt(int position) {
         return LogEntry.lengthAt(first.bytes(), first.offset() + position);
     }
 
-    /** The checksum that the record at a position carries. */
+    /** Returns the stored checksum of the record at a position. */
     public int crcAt(int position) {
         return LogEntry.crcAt(first.bytes(), first.offset() + position);
     }
 
-    /** The entry at a position. */
+    /** Returns the entry at a position. */
     LogEntry entryAt(int position) {
         int offset = first.offset() + position;
         if (position == 0) {
@@ -63,7 +64,7 @@ public final class EntryRun {
         return offset == last.offset() ? last : new LogEntry(first.bytes(), offset, lengthAt(position));
     }
 
-    /** Bytes of the first so many entries, 0 to all: the position of the next. */
+    /** Returns the size of the first {@code count} entries (0 to all), which is the position of the next one. */
     public int bytesOf(int count) {
         if (count >= size - 1) {
             return count == size ? bytes() : last.offset() - first.offset();
@@ -79,7 +80,7 @@ public final class EntryRun {
         return next;
     }
 
-    /** How many entries from the first on have no more than so many bytes together; 0 if the first has more. */
+    /** Returns how many leading entries fit in {@code maxBytes}; 0 if the first does not. */
     public int sizeWithin(long maxBytes) {
         if (bytes() <= maxBytes) {
             return size;
@@ -91,7 +92,7 @@ public final class EntryRun {
         return count;
     }
 
-    /** The entries from one to before another, counted from 0: at least one. */
+    /** Returns the entries from {@code from} inclusive to {@code to} exclusive, counted from 0; at least one. */
     public EntryRun part(int from, int to) {
         Objects.checkFromToIndex(from, to, size);
         Objects.checkIndex(from, to);
@@ -103,9 +104,9 @@ public final class EntryRun {
     }
 
     /**
-     * Copies bytes of the records to where {@code target} stands: those from {@code from} on, as many as fit.
+     * Copies as many bytes of the records as fit into {@code target}, starting at byte {@code from}.
      *
-     * @return how many
+     * @return the number of bytes copied
      */
     public int writeTo(ByteBuffer target, int from) {
         int count = Math.min(bytes() - from, target.remaining());

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * One entry of the log in its encoded form: a <em>record</em>. The leader that gives an entry its index encodes it
- * once; the same bytes go to its own log, over the wire, and into the logs of the followers. Immutable.
+ * An immutable log entry in its encoded form, called a <em>record</em>. The leader encodes it once when it assigns the
+ * index; the same bytes go to its own log, over the wire and into the followers' logs.
  *
  * <p>All integers are big-endian:
  *
@@ -32,10 +32,10 @@ public final class LogEntry {
     /** Bytes before the payload. */
     public static final int HEADER_BYTES = 52;
 
-    /** The most that a payload may have, whatever an option says: 64 MiB. */
+    /** The hard limit on a payload's size, whatever the configuration: 64 MiB. */
     public static final int MAX_PAYLOAD_BYTES = 64 << 20;
 
-    /** Of records in one array, unless there is only one in it. */
+    /** The largest array that several records share. A larger record gets its own array. */
     private static final int MAX_SHARED_BYTES = 64 << 10;
 
     private static final byte[] NOTHING = {};
@@ -58,7 +58,7 @@ public final class LogEntry {
     private final byte[] bytes;
     private final int offset;
 
-    /** As the record says. */
+    /** The value of the record's length field. */
     private final int length;
 
     LogEntry(byte[] bytes, int offset, int length) {
@@ -70,14 +70,14 @@ public final class LogEntry {
     /** Encodes the only entry of a proposal. */
     public static LogEntry encode(long group, long index, long term, long timeMs, Proposal proposal) {
         if (proposal.size() != 1) {
-            throw new IllegalArgumentException("One entry is to be encoded, not those of " + proposal + ".");
+            throw new IllegalArgumentException("Expected a proposal with exactly one entry, but got " + proposal + ".");
         }
         return encodeAll(group, index, term, timeMs, proposal).get(0);
     }
 
     /**
-     * Encodes entries: only the leader that gives them their indexes does this. Small ones share an array, as they do where they are read
-     * from a message.
+     * Encodes a proposal's entries; only the leader does this. Small records share an array, as they do when they are
+     * decoded from a message.
      */
     public static List<LogEntry> encodeAll(long group, long firstIndex, long term, long timeMs, Proposal proposal) {
         List<byte[]> payloads = proposal.payloads();
@@ -107,7 +107,10 @@ public final class LogEntry {
         return entries.build();
     }
 
-    /** Of the records from {@code first} on that share an array: none has to be kept for long because of many others. */
+    /**
+     * Returns the size of the array for the records from {@code first} on. It is limited so that one live record
+     * retains little memory.
+     */
     private static int bytesTogether(List<byte[]> payloads, int first) {
         int bytes = HEADER_BYTES + payloads.get(first).length;
         for (int i = first + 1; i < payloads.size(); i++) {
@@ -121,56 +124,56 @@ public final class LogEntry {
     }
 
     /**
-     * Reads the record that begins at {@code offset}, without copying it: {@code bytes} must not change afterwards.
+     * Decodes the record at {@code offset} without copying it, so {@code bytes} must not change afterwards.
      *
-     * @param limit where the bytes that may be read end
-     * @throws UnknownEntryException if it is a whole, undamaged record of a newer version
-     * @throws InvalidEntryException if what stands there is not a whole, undamaged record of this group
+     * @param limit the end of the readable bytes
+     * @throws UnknownEntryException if the record is intact but was written by a newer version
+     * @throws InvalidEntryException if the bytes are not a complete, valid record of this group
      */
     public static LogEntry decode(long group, byte[] bytes, int offset, int limit) throws InvalidEntryException {
         return new LogEntry(bytes, offset, verify(group, bytes, offset, limit));
     }
 
-    /** As {@link #decode}, but gives only the length of the record. */
+    /** Like {@link #decode}, but returns only the record's length. */
     static int verify(long group, byte[] bytes, int offset, int limit) throws InvalidEntryException {
         if (limit - offset < HEADER_BYTES) {
-            throw new InvalidEntryException("The record is cut off within its header: " + (limit - offset) + " bytes.");
+            throw new InvalidEntryException("The record's header is truncated: it has only " + (limit - offset) + " bytes.");
         }
         int length = lengthAt(bytes, offset);
         if (length < HEADER_BYTES || length > HEADER_BYTES + MAX_PAYLOAD_BYTES) {
-            throw new InvalidEntryException("The record claims an impossible length of " + length + " bytes.");
+            throw new InvalidEntryException("The record has an invalid length of " + length + " bytes.");
         }
         if (length > limit - offset) {
             throw new InvalidEntryException(
-                    "The record is cut off: " + (limit - offset) + " of " + length + " bytes are there.");
+                    "The record is truncated: " + (limit - offset) + " of " + length + " bytes are present.");
         }
         int stored = crcAt(bytes, offset);
         int computed = crc(group, bytes, offset, length);
         if (stored != computed) {
-            throw new InvalidEntryException("The record's checksum is %08x, its content's is %08x: it is damaged, or of"
+            throw new InvalidEntryException("The record's stored checksum is %08x, but its content gives %08x: it is corrupt or belongs to"
                             .formatted(stored, computed)
                     + " another group.");
         }
         if (longAt(bytes, offset + INDEX) < 1 || longAt(bytes, offset + TERM) < 1) {
-            throw new InvalidEntryException("The record has no index, or no term.");
+            throw new InvalidEntryException("The record's index or term is less than 1.");
         }
         if (bytes[offset + FLAGS] != 0) {
             throw new UnknownEntryException(
-                    "The record has flags that this version does not know: a newer one wrote it.");
+                    "The record has unknown flags: a newer version of Pando wrote it.");
         }
         if (!EntryKind.isKnown(bytes[offset + KIND])) {
-            throw new UnknownEntryException("The record is of kind " + bytes[offset + KIND]
-                    + ", which this version does not know: a newer one wrote it.");
+            throw new UnknownEntryException("The record has the unknown kind " + bytes[offset + KIND]
+                    + ": a newer version of Pando wrote it.");
         }
         return length;
     }
 
-    /** Of the record that begins there. */
+    /** Returns the length of the record at {@code offset}. */
     static int lengthAt(byte[] bytes, int offset) {
         return (int) INT.get(bytes, offset + LENGTH);
     }
 
-    /** That the record carries which begins there. */
+    /** Returns the stored checksum of the record at {@code offset}. */
     static int crcAt(byte[] bytes, int offset) {
         return (int) INT.get(bytes, offset + CRC);
     }
@@ -179,10 +182,13 @@ public final class LogEntry {
         return (long) LONG.get(bytes, offset);
     }
 
-    /** Whether the record at {@code other}, in the same array, may come so many entries after this one in an {@link EntryRun}. */
+    /**
+     * Returns whether the record at offset {@code other} of the same array may come {@code distance} entries after this
+     * one in an {@link EntryRun}.
+     */
     boolean isInRunWith(int other, int distance) {
         return bytes[offset + KIND] == EntryKind.DATA.code()
-                && (int) INT.get(bytes, other + KIND) == (int) INT.get(bytes, offset + KIND) // with flags and machine
+                && (int) INT.get(bytes, other + KIND) == (int) INT.get(bytes, offset + KIND) // kind, flags and machine
                 && longAt(bytes, other + INDEX) == index() + distance
                 && longAt(bytes, other + TERM) == term()
                 && longAt(bytes, other + TIME) == timeMs()
@@ -199,12 +205,12 @@ public final class LogEntry {
         return (int) crc.getValue();
     }
 
-    /** Bytes of the whole record. */
+    /** Returns the size of the whole record in bytes. */
     public int length() {
         return length;
     }
 
-    /** The checksum that the record carries; {@link #decode} has compared it with the content. */
+    /** Returns the stored checksum, which {@link #decode} has verified. */
     public int crc() {
         return crcAt(bytes, offset);
     }
@@ -217,17 +223,17 @@ public final class LogEntry {
         return longAt(bytes, offset + TERM);
     }
 
-    /** Replicated time in milliseconds. Never a wall clock. */
+    /** Returns the replicated time in milliseconds. It is not wall-clock time. */
     public long timeMs() {
         return longAt(bytes, offset + TIME);
     }
 
-    /** 0 where the entry belongs to no session. */
+    /** Returns the session id, or 0 if the entry belongs to no session. */
     public long session() {
         return longAt(bytes, offset + SESSION);
     }
 
-    /** From 1 within a session; 0 where there is none. */
+    /** Returns the sequence number within the session, from 1, or 0 if there is none. */
     public long sequence() {
         return longAt(bytes, offset + SEQUENCE);
     }
@@ -236,7 +242,7 @@ public final class LogEntry {
         return EntryKind.ofCode(bytes[offset + KIND]);
     }
 
-    /** 0 for the raw log. */
+    /** Returns the state machine's number, or 0 for the raw log. */
     public int machine() {
         return Short.toUnsignedInt((short) SHORT.get(bytes, offset + MACHINE));
     }
@@ -250,7 +256,7 @@ public final class LogEntry {
         return Arrays.copyOfRange(bytes, offset + HEADER_BYTES, offset + length());
     }
 
-    /** Where the record stands, perhaps among others: not to be changed. */
+    /** Returns the backing array, which may hold other records and must not be modified. */
     byte[] bytes() {
         return bytes;
     }
@@ -265,12 +271,12 @@ public final class LogEntry {
         return ByteBuffer.wrap(bytes, offset, length()).slice().asReadOnlyBuffer();
     }
 
-    /** Copies the whole record to where {@code target} stands. */
+    /** Copies the whole record into {@code target} at its position. */
     public void writeTo(ByteBuffer target) {
         target.put(bytes, offset, length());
     }
 
-    /** By the bytes of the record. */
+    /** Compares the bytes of the records. */
     @Override
     public boolean equals(Object other) {
         return other instanceof LogEntry that

@@ -4,22 +4,25 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Shows the payloads of entries, one after the other, as they stand in their records: by one buffer for all that came together, since one for
- * each would be a sixth of all that an entry leaves to the garbage collector. Not thread-safe.
+ * Exposes entry payloads one at a time without copying them. It reuses one buffer for all records in the same array,
+ * because a buffer per entry would be a sixth of the garbage that an entry produces. Not thread-safe.
  */
 public final class PayloadView {
     private static final byte[] NOTHING = {};
 
-    /** Never given out. */
+    /** A placeholder that is never returned. */
     private static final ByteBuffer NO_BUFFER = ByteBuffer.wrap(NOTHING);
 
     private byte[] bytes = NOTHING;
     private ByteBuffer buffer = NO_BUFFER;
 
-    /** Shows nothing yet. */
+    /** Creates an empty view. */
     public PayloadView() {}
 
-    /** Of the entry at a position of a run. Read-only, from its position to its limit; shows the next payload after the next call. */
+    /**
+     * Returns the payload of the entry at a position of a run, between the position and limit of a read-only buffer.
+     * The buffer is valid only until the next call.
+     */
     public ByteBuffer of(EntryRun run, int position) {
         if (run.first().bytes() != bytes) {
             bytes = run.first().bytes();
@@ -31,7 +34,7 @@ public final class PayloadView {
                 .order(ByteOrder.BIG_ENDIAN);
     }
 
-    /** Holds on to no entry any more. */
+    /** Releases the reference to the last entry. */
     public void clear() {
         bytes = NOTHING;
         buffer = NO_BUFFER;

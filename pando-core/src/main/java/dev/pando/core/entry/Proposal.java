@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What somebody wants appended: entries that have no index yet, and follow one another.
+ * Consecutive entries to append, which have no indexes yet.
  *
- * @param kind what they are for
- * @param session the session that they belong to, 0 for none
- * @param sequence the first one's number within the session, from 1; 0 for none
- * @param machine the machine they are for, 0 to 65,535; 0 for the raw log
- * @param payloads one for each entry; owned by the proposal from now on: they must not change afterwards
+ * @param kind the kind of the entries
+ * @param session their session, or 0 for none
+ * @param sequence the first entry's sequence number within the session, from 1; 0 for none
+ * @param machine the number of their state machine, up to 65,535; 0 for the raw log
+ * @param payloads one per entry; the proposal takes ownership, so they must not change afterwards
  */
 public record Proposal(EntryKind kind, long session, long sequence, int machine, List<byte[]> payloads) {
     private static final byte[] EMPTY = {};
@@ -18,7 +18,7 @@ public record Proposal(EntryKind kind, long session, long sequence, int machine,
 
     public Proposal {
         if (machine < 0 || machine > MAX_MACHINE) {
-            throw new IllegalArgumentException("A machine's number is 0 to 65,535, not " + machine + ".");
+            throw new IllegalArgumentException("A state machine's number must be 0 to 65,535, not " + machine + ".");
         }
         for (byte[] payload : payloads) {
             if (payload.length > LogEntry.MAX_PAYLOAD_BYTES) {
@@ -32,7 +32,7 @@ public record Proposal(EntryKind kind, long session, long sequence, int machine,
         this(kind, session, sequence, machine, List.of(payload));
     }
 
-    /** An entry without payload and session: what a new leader appends. */
+    /** Returns the entry that a new leader appends, with no payload and no session. */
     public static Proposal noop() {
         return new Proposal(EntryKind.NOOP, 0, 0, 0, EMPTY);
     }
@@ -47,12 +47,12 @@ public record Proposal(EntryKind kind, long session, long sequence, int machine,
         return new Proposal(EntryKind.CONFIG, 0, 0, 0, encoded);
     }
 
-    /** How many entries there are. */
+    /** Returns the number of entries. */
     public int size() {
         return payloads.size();
     }
 
-    /** The number of one of the entries within its session; 0 for none. */
+    /** Returns the sequence number of entry {@code i} within its session, or 0 for none. */
     long sequence(int i) {
         return sequence == 0 ? 0 : sequence + i;
     }

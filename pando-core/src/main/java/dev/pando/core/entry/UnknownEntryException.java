@@ -1,6 +1,9 @@
 package dev.pando.core.entry;
 
-/** A record is whole, by its checksum, and has something that this version does not know: a newer one wrote it. It is not damaged. */
+/**
+ * Thrown when a record passes its checksum but uses a feature unknown to this version. The record is not corrupt: a
+ * newer version wrote it.
+ */
 public final class UnknownEntryException extends InvalidEntryException {
     private static final long serialVersionUID = 1L;
 

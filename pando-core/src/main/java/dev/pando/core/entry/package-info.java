@@ -1,4 +1,8 @@
-/** What a log consists of: entries and their encoding, the same on disk and on the wire. */
+/**
+ * Log entries and their encoding, which is the same on disk and on the wire.
+ *
+ * <p>This package is internal. It is exported only for Pando's other modules.
+ */
 @NullMarked
 package dev.pando.core.entry;
 

@@ -2,15 +2,18 @@ package dev.pando.core.membership;
 
 import java.util.Objects;
 
-/** A change of one member. What is so already is done already; who is added, and there already, stays what it is. */
+/**
+ * A membership change for one member. Changes are idempotent: one that is already in effect succeeds, and adding an
+ * existing member leaves its role unchanged.
+ */
 public sealed interface Change {
-    /** Whom it changes. */
+    /** Returns the member that this change affects. */
     MemberId member();
 
     /**
-     * Add a member that receives the log; the leader makes a voter of it when it has caught up (§4.2.1).
+     * Adds a learner, which receives the log. The leader promotes it to a voter once it has caught up (§4.2.1).
      *
-     * @param server a member that is running there, and asks to join
+     * @param server a member that is running at that address and asking to join
      */
     record AddLearner(Server server) implements Change {
         public AddLearner {
@@ -24,9 +27,9 @@ public sealed interface Change {
     }
 
     /**
-     * Add a member that receives the log and has no vote, and stays so: a read replica.
+     * Adds a read replica, which receives the log, does not vote and is never promoted automatically.
      *
-     * @param server a member that is running there, and asks to join
+     * @param server a member that is running at that address and asking to join
      */
     record AddReplica(Server server) implements Change {
         public AddReplica {
@@ -39,21 +42,21 @@ public sealed interface Change {
         }
     }
 
-    /** Make a voter of a read replica, or of a learner: that the leader does by itself once it has caught up. */
+    /** Makes a read replica or a learner a voter. The leader promotes learners automatically once they catch up. */
     record Promote(MemberId member) implements Change {
         public Promote {
             Objects.requireNonNull(member);
         }
     }
 
-    /** Make a read replica of a voter, the leader included (§4.2.2), or of a learner. */
+    /** Makes a voter (including the leader, §4.2.2) or a learner a read replica. */
     record Demote(MemberId member) implements Change {
         public Demote {
             Objects.requireNonNull(member);
         }
     }
 
-    /** Remove a member, the leader included (§4.2.2). Its id is not used again. */
+    /** Removes a member, which may be the leader (§4.2.2). Its id cannot be used again. */
     record Remove(MemberId member) implements Change {
         public Remove {
             Objects.requireNonNull(member);

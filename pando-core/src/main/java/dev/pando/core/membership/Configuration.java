@@ -11,29 +11,29 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Who belongs to a cluster (§4), and at which protocol level it is. A value: two configurations of the same members and level
- * are equal and have equal encodings.
+ * The members of a cluster (§4) and its protocol level. Configurations with the same members and level are equal and
+ * have the same encoding. All lists are sorted by id.
  *
- * @param voters whose majority elects and commits; in joint consensus those of C_new (§4.3); sorted by id
- * @param outgoing the voters of C_old while in joint consensus, otherwise empty; sorted by id
- * @param learners who receive the log and count for nothing, and become voters when they have caught up (§4.2.1); sorted
- *     by id
- * @param replicas as learners, but they stay what they are; in joint consensus also voters of C_old that become replicas;
- *     sorted by id
- * @param level what may stand in the log from here on, and be said: all of these know at least that, and it never falls. From
- *     {@link ProtocolLevel#LOWEST} on
+ * @param voters the members whose majority elects a leader and commits entries; in joint consensus, those of C_new
+ *     (§4.3)
+ * @param outgoing the voters of C_old during joint consensus, otherwise empty
+ * @param learners non-voting members that receive the log and become voters once they have caught up (§4.2.1)
+ * @param replicas non-voting members that receive the log and are not promoted automatically; in joint consensus, also
+ *     the voters of C_old that become replicas
+ * @param level the protocol level, which determines the entries and messages allowed from here on. Every member
+ *     supports it. It is at least {@link ProtocolLevel#LOWEST} and never decreases
  */
 public record Configuration(
         List<Server> voters, List<Server> outgoing, List<Server> learners, List<Server> replicas, int level) {
     private static final int WITHOUT_REPLICAS = 1;
     private static final int WITH_REPLICAS = 2;
 
-    /** Of this format, and of all later ones, the level follows the format, so that older versions can name it. */
+    /** From this format on, the level follows the format byte, so that older versions can report it in an error. */
     private static final int WITH_LEVEL = 3;
 
     private static final int MAX_SERVERS = 1000;
 
-    /** Nobody: what a member has before it was told of any configuration. */
+    /** The configuration without members, which a member has until it receives one. */
     public static final Configuration EMPTY = of();
 
     public Configuration {
@@ -42,26 +42,26 @@ public record Configuration(
         learners = learners.stream().sorted().toList();
         replicas = replicas.stream().sorted().toList();
         if (level < ProtocolLevel.LOWEST || level > ProtocolLevel.MAX) {
-            throw new IllegalArgumentException("A configuration of protocol level " + level + ".");
+            throw new IllegalArgumentException("The configuration has the invalid protocol level " + level + ".");
         }
     }
 
-    /** At the lowest level. */
+    /** Creates a configuration at the lowest protocol level. */
     public Configuration(List<Server> voters, List<Server> outgoing, List<Server> learners, List<Server> replicas) {
         this(voters, outgoing, learners, replicas, ProtocolLevel.LOWEST);
     }
 
-    /** The configuration of a cluster that has just been founded. */
+    /** Returns a configuration of voters only, as in a newly bootstrapped cluster. */
     public static Configuration of(Server... voters) {
         return new Configuration(List.of(voters), List.of(), List.of(), List.of());
     }
 
-    /** The same members, at another level. */
+    /** Returns a copy with another protocol level. */
     public Configuration atLevel(int other) {
         return new Configuration(voters, outgoing, learners, replicas, other);
     }
 
-    /** Whether this is C_old,new (§4.3). */
+    /** Returns whether this is a joint configuration, C_old,new (§4.3). */
     public boolean isJoint() {
         return !outgoing.isEmpty();
     }
@@ -75,7 +75,7 @@ public record Configuration(
         return has(voters, id) || has(outgoing, id);
     }
 
-    /** Whether it is a voter for as long as nobody changes that: in joint consensus by C_new alone (§4.3). */
+    /** Returns whether the member is a voter and stays one: in joint consensus, whether it is in C_new (§4.3). */
     public boolean isLastingVoter(MemberId id) {
         return has(voters, id);
     }
@@ -84,7 +84,7 @@ public record Configuration(
         return !isVoter(id) && has(learners, id);
     }
 
-    /** Whether it reads along and has no vote. A voter that is to become a replica is none before C_new (§4.3). */
+    /** Returns whether the member is a read replica. A voter being demoted is not one until C_new (§4.3). */
     public boolean isReplica(MemberId id) {
         return !isVoter(id) && has(replicas, id);
     }
@@ -93,7 +93,7 @@ public record Configuration(
         return isVoter(id) || has(learners, id) || has(replicas, id);
     }
 
-    /** Who is in this configuration, and in the one after it no more; sorted. */
+    /** Returns the members of this configuration that are not in {@code next}, sorted. */
     public List<MemberId> removedBy(Configuration next) {
         return servers().stream()
                 .map(Server::id)
@@ -136,7 +136,7 @@ public record Configuration(
         return new Configuration(minus(voters, id), outgoing, minus(learners, id), plus(replicas, server), level);
     }
 
-    /** This configuration with a member that is there reached at another address. */
+    /** This configuration with a new address for an existing member. */
     public Configuration withAddress(Server moved) {
         return new Configuration(
                 at(voters, moved), at(outgoing, moved), at(learners, moved), at(replicas, moved), level);
@@ -148,8 +148,8 @@ public record Configuration(
     }
 
     /**
-     * The next configuration on the way from this one, which is not joint, to another: that one itself if at most one
-     * voter changes, since their majorities overlap then (§4.1); otherwise C_old,new (§4.3).
+     * Returns the next step from this non-joint configuration towards {@code target}: the target itself if at most one
+     * voter changes, since their majorities then overlap (§4.1), and otherwise C_old,new (§4.3).
      */
     public Configuration stepTo(Configuration target) {
         long gone = voters.stream()
@@ -163,12 +163,12 @@ public record Configuration(
                 : new Configuration(target.voters, voters, target.learners, target.replicas, level);
     }
 
-    /** C_new of C_old,new (§4.3); of a configuration that is not joint, that itself. */
+    /** Returns C_new if this configuration is joint (§4.3), otherwise an equal configuration. */
     public Configuration settled() {
         return new Configuration(voters, List.of(), learners, replicas, level);
     }
 
-    /** The payload of a {@code CONFIG} entry, in the earliest format that can say it: so older members can read it. */
+    /** Returns the payload of a {@code CONFIG} entry, in the oldest format that fits, so older members can read it. */
     public byte[] encode() {
         int format = level > ProtocolLevel.LOWEST ? WITH_LEVEL : replicas.isEmpty() ? WITHOUT_REPLICAS : WITH_REPLICAS;
         List<List<Server>> groups = format == WITHOUT_REPLICAS
@@ -197,15 +197,16 @@ public record Configuration(
         return out.array();
     }
 
-    /** @throws IllegalArgumentException if these bytes are no configuration, or one of a newer format */
+    /** @throws IllegalArgumentException if the bytes are not a valid configuration or have a newer format */
     public static Configuration decode(byte[] encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded);
         try {
             int format = Byte.toUnsignedInt(in.get());
             int level = format >= WITH_LEVEL ? Short.toUnsignedInt(in.getShort()) : ProtocolLevel.LOWEST;
             if (format < WITHOUT_REPLICAS || format > WITH_LEVEL) {
-                throw new IllegalArgumentException("A configuration of format " + format + ", at protocol level "
-                        + level + "; this version knows formats 1 to 3. It was written by a newer version.");
+                throw new IllegalArgumentException("The configuration has format " + format + " and protocol level "
+                        + level + ", but this version supports only formats 1 to 3. It was written by a newer "
+                                + "version.");
             }
             Configuration configuration = new Configuration(
                     decodeServers(in),
@@ -214,22 +215,23 @@ public record Configuration(
                     format == WITHOUT_REPLICAS ? List.of() : decodeServers(in),
                     level);
             if (in.hasRemaining()) {
-                throw new IllegalArgumentException("A configuration with " + in.remaining() + " bytes too many.");
+                throw new IllegalArgumentException("The configuration has " + in.remaining() + " trailing bytes.");
             }
             if (!Arrays.equals(configuration.encode(), encoded)) {
                 throw new IllegalArgumentException(
-                        "A configuration that nobody writes so: its servers are out of order, say.");
+                        "The configuration is not in canonical form; for example, its servers are not "
+                                + "sorted.");
             }
             return configuration;
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("A configuration that is cut off: " + encoded.length + " bytes.", e);
+            throw new IllegalArgumentException("The configuration is truncated after " + encoded.length + " bytes.", e);
         }
     }
 
     private static List<Server> decodeServers(ByteBuffer in) {
         int count = Short.toUnsignedInt(in.getShort());
         if (count > MAX_SERVERS) {
-            throw new IllegalArgumentException("A configuration of " + count + " servers.");
+            throw new IllegalArgumentException("The configuration lists " + count + " servers, which is above the limit.");
         }
         List<Server> servers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -252,7 +254,7 @@ public record Configuration(
                     .decode(ByteBuffer.wrap(utf8))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("A configuration with an address that is no UTF-8.", e);
+            throw new IllegalArgumentException("The configuration has an address that is not valid UTF-8.", e);
         }
     }
 

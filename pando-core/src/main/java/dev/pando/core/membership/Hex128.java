@@ -1,6 +1,6 @@
 package dev.pando.core.membership;
 
-/** 128 bits as 32 hexadecimal digits. */
+/** Formats and parses 128 bits as 32 hexadecimal digits. */
 final class Hex128 {
     private static final int DIGITS = 32;
 
@@ -25,7 +25,7 @@ final class Hex128 {
 
     private static String checked(String hex) {
         if (hex.length() != DIGITS || !hex.chars().allMatch(c -> Character.digit(c, 16) >= 0)) {
-            throw new IllegalArgumentException("An id has 32 hexadecimal digits, not '" + hex + "'.");
+            throw new IllegalArgumentException("An id must be 32 hexadecimal digits, not '" + hex + "'.");
         }
         return hex;
     }

@@ -1,15 +1,15 @@
 package dev.pando.core.membership;
 
 /**
- * The identity of a member: 128 random bits that it draws and syncs to its disk before its first request, and that
- * never change afterwards. A member that lost its disk is a new member.
+ * The identity of a member: 128 random bits that it generates and writes durably to disk before its first request. The
+ * id never changes. A member that lost its disk is a new member.
  *
  * @param high the upper 64 bits
  * @param low the lower 64 bits
  */
 public record MemberId(long high, long low) implements Comparable<MemberId> {
 
-    /** Parses the 32 hexadecimal digits that {@link #toString} gives. */
+    /** Parses the 32 hexadecimal digits that {@link #toString} returns. */
     public static MemberId parse(String hex) {
         return new MemberId(Hex128.high(hex), Hex128.low(hex));
     }

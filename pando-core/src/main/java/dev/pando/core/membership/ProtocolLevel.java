@@ -1,17 +1,18 @@
 package dev.pando.core.membership;
 
 /**
- * Numbers what members may say to each other, and write into the log. A version knows all levels up to its highest. What a level brings
- * is used from when the cluster is at that level: see {@link Configuration#level}.
+ * Version numbers for the messages that members exchange and the entries that they write. A release supports all levels
+ * up to its highest. A level's features are used only once the cluster is at that level: see
+ * {@link Configuration#level}.
  */
 public final class ProtocolLevel {
-    /** Where every cluster begins. */
+    /** The level at which every cluster starts. */
     public static final int LOWEST = 1;
 
-    /** The highest that this version knows. */
+    /** The highest level that this release supports. */
     public static final int HIGHEST = 1;
 
-    /** The highest that there can be. */
+    /** The highest level that can be encoded. */
     static final int MAX = 0xffff;
 
     private ProtocolLevel() {}

@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * The arithmetic of majorities. In joint consensus (§4.3) a quorum is a majority of the voters <em>and</em> one of the
+ * Quorum arithmetic. In joint consensus (§4.3) a quorum is a majority of the voters <em>and</em> a majority of the
  * outgoing voters. A configuration without voters has no quorum.
  */
 public final class Quorum {
@@ -19,10 +19,10 @@ public final class Quorum {
     }
 
     /**
-     * The largest number that a quorum has reached.
+     * Returns the largest value, such as a log index, that a quorum has reached.
      *
-     * @param reached how far each voter is, 0 or more
-     * @return 0 where there is no voter
+     * @param reached each voter's value, 0 or more
+     * @return the value, or 0 if there are no voters
      */
     public static long agreed(Configuration configuration, ToLongFunction<MemberId> reached) {
         long agreed = majorityReached(configuration.voters(), reached);

@@ -3,40 +3,44 @@ package dev.pando.core.membership;
 import java.util.List;
 
 /**
- * A change of the membership (§4.1 to §4.3): all of its changes come about together, or none does. Where more than one
- * voter changes they go through joint consensus.
+ * An atomic membership change (§4.1 to §4.3): either all of its changes take effect or none does. Changing more than
+ * one voter uses joint consensus.
  *
- * @param basedOn the index of the configuration that it was made from: where that is not the current one any more, the
- *     change is refused; 0 for whichever is current
- * @param changes in order; no member is named twice; 1,000 at most
- * @param isForced even if the members that answer would be no quorum then. Nothing else is waived
+ * @param basedOn the index of the configuration that the change is based on; the change is rejected if that is no
+ *     longer the current one. 0 accepts any configuration
+ * @param changes at most 1,000 changes, applied in order; a member may appear only once
+ * @param isForced whether to proceed even if the responsive members would not form a quorum afterwards. All other
+ *     checks still apply
  */
 public record Reconfiguration(long basedOn, List<Change> changes, boolean isForced) {
-    /** How many changes it may have. */
+    /** The maximum number of changes. */
     public static final int MAX_CHANGES = 1000;
 
     public Reconfiguration {
         changes = List.copyOf(changes);
         if (basedOn < 0) {
-            throw new IllegalArgumentException("A configuration has an index from 1 on, not " + basedOn + ".");
+            throw new IllegalArgumentException("A configuration index must be 1 or more (or 0 for any), not " + basedOn + ".");
         }
         if (changes.size() > MAX_CHANGES) {
             throw new IllegalArgumentException(
-                    "Up to " + MAX_CHANGES + " members change at once, not " + changes.size() + ".");
+                    "At most " + MAX_CHANGES + " members can change at once, not " + changes.size() + ".");
         }
     }
 
-    /** These changes of whichever configuration is current. */
+    /** Returns a reconfiguration that applies these changes to whichever configuration is current. */
     public static Reconfiguration of(Change... changes) {
         return new Reconfiguration(0, List.of(changes), false);
     }
 
-    /** The same, refused unless the current configuration has this index. */
+    /** Returns a copy that is rejected unless the current configuration has this index. */
     public Reconfiguration ifCurrentIs(long index) {
         return new Reconfiguration(index, changes, isForced);
     }
 
-    /** The same, even if the members that answer would be no quorum then: where the others are known to come back. */
+    /**
+     * Returns a copy that proceeds even if the responsive members would not form a quorum afterwards. Use it only when
+     * the other members are known to come back.
+     */
     public Reconfiguration forced() {
         return new Reconfiguration(basedOn, changes, true);
     }

@@ -1,14 +1,14 @@
 package dev.pando.core.membership;
 
 /**
- * A member as a configuration names it.
+ * A member's id and address, as listed in a configuration.
  *
- * @param id its identity
- * @param address where the other members reach it, {@code host:port}; resolved anew at each connection
+ * @param id the member's id
+ * @param address the {@code host:port} at which other members reach it; resolved again for each connection
  */
 public record Server(MemberId id, String address) implements Comparable<Server> {
 
-    /** By id, so that equal configurations have equal encodings. */
+    /** Orders by id, so that equal configurations have equal encodings. */
     @Override
     public int compareTo(Server other) {
         return id.compareTo(other.id);

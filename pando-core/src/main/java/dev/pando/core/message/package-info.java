@@ -1,4 +1,8 @@
-/** What members say to each other. */
+/**
+ * The Raft messages that members exchange.
+ *
+ * <p>This package is internal. It is exported only for Pando's other modules.
+ */
 @NullMarked
 package dev.pando.core.message;
 

@@ -108,8 +108,8 @@ class LogEntryTest {
                     .isInstanceOf(InvalidEntryException.class)
                     .hasMessage(
                             length < LogEntry.HEADER_BYTES
-                                    ? "The record is cut off within its header: " + length + " bytes."
-                                    : "The record is cut off: " + length + " of 57 bytes are there.");
+                                    ? "The record's header is truncated: it has only " + length + " bytes."
+                                    : "The record is truncated: " + length + " of 57 bytes are present.");
         }
     }
 
@@ -120,7 +120,7 @@ class LogEntryTest {
             ByteBuffer.wrap(record).putInt(0, length);
             assertThatThrownBy(() -> LogEntry.decode(GROUP, record, 0, record.length))
                     .isInstanceOf(InvalidEntryException.class)
-                    .hasMessage("The record claims an impossible length of " + length + " bytes.");
+                    .hasMessage("The record has an invalid length of " + length + " bytes.");
         }
     }
 
@@ -129,14 +129,14 @@ class LogEntryTest {
         byte[] record = bytes(LogEntry.encode(GROUP, 7, 3, 0, HELLO));
         assertThatThrownBy(() -> LogEntry.decode(GROUP + 1, record, 0, record.length))
                 .isInstanceOf(InvalidEntryException.class)
-                .hasMessageEndingWith("it is damaged, or of another group.");
+                .hasMessageEndingWith("it is corrupt or belongs to another group.");
     }
 
     @Test
     void zerosAreNoRecord() {
         assertThatThrownBy(() -> LogEntry.decode(GROUP, new byte[200], 0, 200))
                 .isInstanceOf(InvalidEntryException.class)
-                .hasMessage("The record claims an impossible length of 0 bytes.");
+                .hasMessage("The record has an invalid length of 0 bytes.");
     }
 
     @Test
@@ -145,12 +145,12 @@ class LogEntryTest {
         kind[48] = 9;
         assertThatThrownBy(() -> LogEntry.decode(GROUP, sealed(kind), 0, kind.length))
                 .isInstanceOf(InvalidEntryException.class)
-                .hasMessage("The record is of kind 9, which this version does not know: a newer one wrote it.");
+                .hasMessage("The record has the unknown kind 9: a newer version of Pando wrote it.");
         byte[] flags = bytes(LogEntry.encode(GROUP, 7, 3, 0, HELLO));
         flags[49] = 1;
         assertThatThrownBy(() -> LogEntry.decode(GROUP, sealed(flags), 0, flags.length))
                 .isInstanceOf(InvalidEntryException.class)
-                .hasMessage("The record has flags that this version does not know: a newer one wrote it.");
+                .hasMessage("The record has unknown flags: a newer version of Pando wrote it.");
     }
 
     @Test

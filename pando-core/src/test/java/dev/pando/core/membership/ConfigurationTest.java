@@ -62,7 +62,7 @@ class ConfigurationTest {
     void noLevelIsBelowTheLowest() {
         assertThatThrownBy(() -> JOINT.atLevel(0))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("A configuration of protocol level 0.");
+                .hasMessage("The configuration has the invalid protocol level 0.");
     }
 
     @Test
@@ -92,7 +92,7 @@ class ConfigurationTest {
                 byte[] cut = Arrays.copyOf(whole, length);
                 assertThatThrownBy(() -> Configuration.decode(cut))
                         .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessage("A configuration that is cut off: " + cut.length + " bytes.");
+                        .hasMessage("The configuration is truncated after " + cut.length + " bytes.");
             }
         }
     }
@@ -103,7 +103,7 @@ class ConfigurationTest {
         byte[] longer = Arrays.copyOf(whole, whole.length + 3);
         assertThatThrownBy(() -> Configuration.decode(longer))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("A configuration with 3 bytes too many.");
+                .hasMessage("The configuration has 3 trailing bytes.");
     }
 
     @Test
@@ -113,8 +113,8 @@ class ConfigurationTest {
         assertThatThrownBy(() -> Configuration.decode(newer))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "A configuration of format 4, at protocol level 7; this version knows formats 1 to 3. It was written"
-                                + " by a newer version.");
+                        "The configuration has format 4 and protocol level 7, but this version supports "
+                                + "only formats 1 to 3. It was written by a newer version.");
     }
 
     @Test
@@ -122,7 +122,7 @@ class ConfigurationTest {
         byte[] bytes = {1, (byte) 0xff, (byte) 0xff};
         assertThatThrownBy(() -> Configuration.decode(bytes))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("A configuration of 65535 servers.");
+                .hasMessage("The configuration lists 65535 servers, which is above the limit.");
     }
 
     @Test

@@ -135,7 +135,7 @@ final class FakeDisk {
         }
         long next = entries.size() + 1L;
         if (!persist.entries().isEmpty() && persist.entries().get(0).index() != next) {
-            throw new AssertionError("The log goes on at " + next + ", not at "
+            throw new AssertionError("The next log index is " + next + ", not at "
                     + persist.entries().get(0));
         }
     }

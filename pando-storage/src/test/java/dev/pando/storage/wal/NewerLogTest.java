@@ -127,8 +127,8 @@ class NewerLogTest {
         Path segment = GROUP.resolve("log/0000000000000001.log");
         makeKindUnknown(disk, segment, 4);
         String refusal =
-                "Entry 4 of the log can't be read. The record is of kind 9, which this version does not know: a newer"
-                        + " one wrote it. Start that version of Pando, or a newer one.";
+                "Entry 4 of the log can't be read. The record has the unknown kind 9: a newer version of "
+                        + "Pando wrote it. Start that version of Pando, or a newer one.";
         assertUnchanged(disk, refusal, () -> open(disk, 1));
         assertUnchanged(disk, refusal, () -> OfflineLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(1)));
         assertThat(SegmentVerifier.of(disk, GROUP.resolve("log"), LogModel.GROUP, 1)

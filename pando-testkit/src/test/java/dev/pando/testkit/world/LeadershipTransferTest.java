@@ -209,7 +209,8 @@ final class LeadershipTransferTest {
         for (MemberId target : List.of(id(learner), new MemberId(1, 2))) {
             assertThat(failure(member.transferLeadershipAsync(target), QUICKLY_MS))
                     .isInstanceOf(NotDoneException.class)
-                    .hasMessage("Leadership was not handed over: There is no other voter " + target + ".");
+                    .hasMessage("Leadership was not handed over: The transfer target must be a voter other than the "
+                            + "leader, but was " + target + ".");
         }
         assertThat(cluster.leader()).isSameAs(leader);
     }
@@ -223,7 +224,7 @@ final class LeadershipTransferTest {
         assertThat(failure(SimulatedCluster.member(others.get(1)).transferLeadershipAsync(id), QUICKLY_MS))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessage("Leadership was not handed over: Member " + id.brief()
-                        + " was not heard from within an election timeout.");
+                        + " has not responded within an election timeout.");
     }
 
     @Test
@@ -231,8 +232,7 @@ final class LeadershipTransferTest {
         others.forEach(other -> cluster.await(SimulatedCluster.member(other).leaveAsync()));
         assertThat(failure(SimulatedCluster.member(leader).transferLeadershipAsync(), QUICKLY_MS))
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("Leadership was not handed over: There is no other voter that was heard from within an"
-                        + " election timeout.");
+                .hasMessage("Leadership was not handed over: No other voter has responded within an election timeout.");
     }
 
     @Test

@@ -33,7 +33,8 @@ final class LostQuorumTest {
                 .isInstanceOf(CompletionException.class)
                 .cause()
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("The member can't leave: Too few voters would be left that answer: not member %s at %s."
+                .hasMessage("The member can't leave: The change would leave too few responsive voters for a quorum. "
+                        + "Not responding: member %s at %s."
                                 .formatted(downId.brief(), down.address())
                         + " See that enough of them run, remove those first that never will, or force the change.");
         cluster.await(SimulatedCluster.append(other, "still served"));

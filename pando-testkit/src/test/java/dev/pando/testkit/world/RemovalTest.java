@@ -116,7 +116,7 @@ final class RemovalTest {
         Packet.Refusal refusal = new Packet.Refusal(
                 Packet.Refusal.Code.INVALID,
                 leader.address(),
-                "The last voter can't be removed, and no replica be made of it.");
+                "The last voter can't be removed or demoted to a replica.");
         assertThat(asker.answers()).containsExactly(new Packet.Refused(7, refusal));
         assertThat(last.roster().voters()).containsExactly(last.self());
     }

@@ -5,7 +5,7 @@ import dev.pando.transport.Packet.Query.Freshness;
 import java.io.IOException;
 import java.util.List;
 
-/** Sessions, appends, commands and reads: codes 32 to 47. */
+/** Encodes and decodes the frames for sessions, appends, commands and reads: codes 32 to 47. */
 final class AppendFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(32, Packet.Append.class, AppendFrames::write, AppendFrames::append),
@@ -28,7 +28,7 @@ final class AppendFrames {
     private static void write(Packet.Append append, Output out) throws IOException {
         if (append.payloads().size() > Packet.Append.MAX_PAYLOADS) {
             throw new IllegalArgumentException(
-                    "An append of " + append.payloads().size() + " payloads can't be sent at once; the most is "
+                    "An append of " + append.payloads().size() + " payloads can't be sent in one packet; the limit is "
                             + Packet.Append.MAX_PAYLOADS + ".");
         }
         out.u64(append.session());
@@ -107,7 +107,7 @@ final class AppendFrames {
         long requestId = in.i64();
         int flags = in.u8();
         if ((flags & ~(FORWARDED | LEASE_SUFFICES)) != 0) {
-            throw new WireFormatException("A question for an index has the flags " + flags + ", which nobody knows.");
+            throw new WireFormatException("A read index request has the unknown flags " + flags + ".");
         }
         return new Packet.ReadIndex(requestId, (flags & LEASE_SUFFICES) != 0, (flags & FORWARDED) != 0);
     }
@@ -124,7 +124,7 @@ final class AppendFrames {
     private static void write(Packet.CommandResults results, Output out) throws IOException {
         if (results.outcomes().size() > Packet.CommandResults.MAX_OUTCOMES) {
             throw new IllegalArgumentException(results.outcomes().size()
-                    + " outcomes can't be sent at once; the most is " + Packet.CommandResults.MAX_OUTCOMES + ".");
+                    + " outcomes can't be sent in one packet; the limit is " + Packet.CommandResults.MAX_OUTCOMES + ".");
         }
         out.u64(results.session());
         out.u64(results.firstSequence());
@@ -159,7 +159,7 @@ final class AppendFrames {
             case 0 -> Freshness.LINEARIZABLE;
             case 1 -> Freshness.LOCAL;
             case 2 -> Freshness.LEASE;
-            default -> throw new WireFormatException("There is no consistency " + code + ".");
+            default -> throw new WireFormatException("Unknown consistency code " + code + ".");
         };
     }
 

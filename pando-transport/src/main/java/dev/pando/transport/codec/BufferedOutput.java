@@ -6,16 +6,16 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Gathers what is written in one buffer and hands it on when that is full or {@link #flush} is called, so that many
- * small frames cost one system call. What is larger than the buffer passes through it in pieces, or past it where its
- * array can be had: nothing is copied more than once here, and memory does not depend on the size of a frame.
+ * Buffers output until the buffer is full or {@link #flush} is called, so that many small frames cost one system call.
+ * Larger data passes through the buffer in chunks, or bypasses it if its array is accessible. Nothing is copied more
+ * than once, and memory use does not depend on the frame size.
  *
  * <p>Not thread-safe.
  */
 public final class BufferedOutput implements Output {
     private final OutputStream target;
     private final byte[] array;
-    /** A view of {@link #array}; its position is how much of it is filled. */
+    /** A view of {@link #array}; its position is the number of buffered bytes. */
     private final ByteBuffer buffer;
 
     private long written;
@@ -26,12 +26,12 @@ public final class BufferedOutput implements Output {
         this.buffer = ByteBuffer.wrap(array);
     }
 
-    /** Bytes taken so far, flushed or not. */
+    /** Returns the bytes written so far, flushed or not. */
     public long written() {
         return written;
     }
 
-    /** Hands everything on in one write. */
+    /** Writes the buffered bytes to the target in one call. */
     public void flush() throws IOException {
         if (buffer.position() > 0) {
             target.write(array, 0, buffer.position());
@@ -39,16 +39,16 @@ public final class BufferedOutput implements Output {
         }
     }
 
-    /** Takes what it can of what is gathered. */
+    /** A non-blocking sink that may accept only part of the bytes. */
     public interface Taker {
-        /** @return how much it has taken, from the beginning */
+        /** @return the number of leading bytes accepted */
         int take(byte[] bytes, int offset, int length) throws IOException;
     }
 
     /**
-     * Hands on what a taker takes; the rest is handed on with what comes next.
+     * Offers the buffered bytes to a non-blocking sink. What it does not accept stays buffered.
      *
-     * @return whether that was all
+     * @return whether the sink accepted everything
      */
     public boolean flushNow(Taker taker) throws IOException {
         int gathered = buffer.position();

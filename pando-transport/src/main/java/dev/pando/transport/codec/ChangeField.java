@@ -5,9 +5,9 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import java.io.IOException;
 
-/** A change of one member: which, whom, and where it is reached if it is added. */
+/** Encodes one membership change: its type, the member and, for an addition, the address. */
 final class ChangeField {
-    /** A code and an id. */
+    /** The smallest encoding: a code and an id. */
     static final int LEAST_BYTES = 17;
 
     private static final int ADD_LEARNER = 0;
@@ -45,7 +45,7 @@ final class ChangeField {
             case PROMOTE -> new Change.Promote(member);
             case DEMOTE -> new Change.Demote(member);
             case REMOVE -> new Change.Remove(member);
-            default -> throw new WireFormatException("There is no change of the membership " + code + ".");
+            default -> throw new WireFormatException("Unknown membership change code " + code + ".");
         };
     }
 }

@@ -2,19 +2,19 @@ package dev.pando.transport.codec;
 
 import dev.pando.core.entry.LogEntry;
 
-/** How long a frame may be, so that nothing is allocated for one that is longer. */
+/** Frame size limits, which are checked before memory is allocated for a frame. */
 public final class FrameBound {
-    /** Before a connection is open: a hello, or the answer to it. Length field not included. */
+    /** The limit for a handshake frame, excluding the length field. */
     public static final int GREETING_BYTES = 4 << 10;
 
-    /** What a batch may hold beside one entry of the largest size. */
+    /** The size of a batch, in addition to one entry of the maximum size. */
     public static final int BATCH_BYTES = 8 << 20;
 
     private FrameBound() {}
 
     /**
-     * On an open connection, length field not included. A batch of {@value #BATCH_BYTES} bytes to which one more entry
-     * of the largest size was added fits, with everything around it.
+     * Returns the limit on an open connection, excluding the length field. It fits a batch of {@value #BATCH_BYTES}
+     * bytes plus one entry of the maximum size, including all headers.
      */
     public static int open(int maxEntryBytes) {
         return maxEntryBytes + LogEntry.HEADER_BYTES + BATCH_BYTES;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames of an open connection, big-endian ({@code docs/wire-format.md}):
+ * Encodes and decodes the frames of an open connection, big-endian ({@code docs/reference/wire-format.md}):
  *
  * <pre>
  *  0  u32  length of everything after this field
@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  * 13       body
  * </pre>
  *
- * <p>Stateless; any thread.
+ * <p>Stateless and thread-safe.
  */
 public final class FrameCodec {
     /** The length field. */
     public static final int LENGTH_BYTES = Integer.BYTES;
 
-    /** Group and type: the least that a length may claim. */
+    /** The size of the group and type fields, which is the minimum frame length. */
     public static final int HEADER_BYTES = Long.BYTES + Byte.BYTES;
 
-    /** Says nothing but that its sender lives. Has no body; its group is 0. */
+    /** The type of a keepalive frame, which has no body and group 0. */
     private static final int KEEPALIVE = 4;
 
     private static final List<FrameType<?>> TYPES = Stream.of(
@@ -53,17 +53,17 @@ public final class FrameCodec {
     private FrameCodec() {}
 
     /**
-     * What stands in a frame.
+     * A decoded frame.
      *
-     * @param group whom it is for
-     * @param packet null for a keepalive
+     * @param group the Raft group that it is for
+     * @param packet the packet, or null for a keepalive
      */
     public record Frame(long group, @Nullable Packet packet) {}
 
     /**
-     * Bytes that the packet's frame will have, length field included.
+     * Returns the size of the packet's frame, including the length field.
      *
-     * @throws IllegalArgumentException if a text or list in it is longer than the protocol allows
+     * @throws IllegalArgumentException if a string or list in it is longer than the protocol allows
      */
     public static long length(Packet packet) {
         Measure measure = new Measure();
@@ -79,8 +79,8 @@ public final class FrameCodec {
     /**
      * Writes a packet's frame.
      *
-     * @param length what {@link #length} gave for it
-     * @throws IOException if the output does
+     * @param length the result of {@link #length} for the packet
+     * @throws IOException if the output fails
      */
     public static void write(long group, Packet packet, long length, Output out) throws IOException {
         Object body = body(packet);
@@ -89,7 +89,7 @@ public final class FrameCodec {
         type.write(body, out);
     }
 
-    /** Writes the frame that says nothing. */
+    /** Writes a keepalive frame. */
     public static void writeKeepalive(Output out) throws IOException {
         header(LENGTH_BYTES + HEADER_BYTES, 0, KEEPALIVE, out);
     }
@@ -100,7 +100,7 @@ public final class FrameCodec {
         out.u8(type);
     }
 
-    /** A packet's frame in an array of its own, length field included. */
+    /** Encodes a packet's frame, including the length field, into a new array. */
     public static byte[] encode(long group, Packet packet) {
         int length = Math.toIntExact(length(packet));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(length);
@@ -115,14 +115,14 @@ public final class FrameCodec {
     }
 
     /**
-     * Reads a frame.
+     * Decodes a frame.
      *
      * @param frame everything after the length field; must not change afterwards, since entries keep slices of it
-     * @throws WireFormatException if it is not exactly one frame that this version knows
+     * @throws WireFormatException if the bytes are not exactly one frame of a known type
      */
     public static Frame decode(byte[] frame) throws WireFormatException {
         if (frame.length < HEADER_BYTES) {
-            throw new WireFormatException("A frame of " + frame.length + " bytes has no room for its header.");
+            throw new WireFormatException("A frame of " + frame.length + " bytes is too short for its header.");
         }
         Input header = new Input(frame, 0, 0);
         long group = header.i64();
@@ -136,13 +136,13 @@ public final class FrameCodec {
     private static Packet packet(int code, Input in) throws WireFormatException {
         FrameType<?> type = BY_CODE.get(code);
         if (type == null) {
-            throw new WireFormatException("No frame has the type " + code + " at this protocol level.");
+            throw new WireFormatException("Unknown frame type " + code + " at this protocol level.");
         }
         Object body = type.decoder().read(in);
         return body instanceof Message message ? new Packet.Raft(message) : (Packet) body;
     }
 
-    /** Each message of the rules has a type of its own, so that none costs a byte more than it must. */
+    /** Unwraps a Raft message: each has its own frame type, which saves a nested type byte. */
     private static Object body(Packet packet) {
         return packet instanceof Packet.Raft raft ? raft.message() : packet;
     }
@@ -150,7 +150,7 @@ public final class FrameCodec {
     private static FrameType<?> type(Object body) {
         FrameType<?> type = BY_BODY.get(body.getClass());
         if (type == null) {
-            throw new AssertionError(body.getClass() + " has no type of frame.");
+            throw new AssertionError(body.getClass() + " has no frame type.");
         }
         return type;
     }

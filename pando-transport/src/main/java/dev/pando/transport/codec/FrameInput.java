@@ -8,26 +8,26 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a stream into frames, many with one read. A length is checked before anything is allocated, and an array for a
- * long frame grows as its bytes arrive: it is no longer than twice what the sender has sent on this connection in all.
+ * Splits a stream into frames, reading many per system call. Each length is checked before anything is allocated, and
+ * the array for a long frame grows as its bytes arrive, to at most twice what the peer has sent on this connection.
  *
- * <p>One thread reads; {@link #waitingNanos} may be asked by any.
+ * <p>One thread reads; any thread may call {@link #waitingNanos}.
  */
 public final class FrameInput {
-    /** A frame of up to this is allocated at once, whoever sends it. */
+    /** A frame up to this size is allocated in full, whatever the peer has sent so far. */
     private static final int FIRST_BYTES = 64 << 10;
 
     private InputStream stream;
     private byte[] buffer;
     private final byte[] lengthField = new byte[FrameCodec.LENGTH_BYTES];
 
-    /** In all. */
+    /** The total bytes received. */
     private long received;
 
     private int position;
     private int limit;
 
-    /** When the read began that waits for bytes at the moment; valid only while {@link #waiting}. */
+    /** When the current blocking read began; valid only while {@link #waiting}. */
     private volatile long waitingSinceNanos;
 
     private volatile boolean waiting;
@@ -37,12 +37,14 @@ public final class FrameInput {
         this.buffer = new byte[bufferBytes];
     }
 
-    /** For how long nothing has come although this end was reading; 0 while it is busy with what came before. */
+    /**
+     * Returns how long the current read has been waiting for data, or 0 while the reader is processing earlier data.
+     */
     public long waitingNanos() {
         return waiting ? System.nanoTime() - waitingSinceNanos : 0; // in this order: the time is set before the flag
     }
 
-    /** Reads from another stream, with a buffer of another size, from now on; what was read already stays. */
+    /** Switches to another stream and buffer size, keeping the bytes already read. */
     public void goOn(InputStream stream, int bufferBytes) {
         this.stream = stream;
         byte[] resized = new byte[Math.max(bufferBytes, limit - position)];
@@ -53,25 +55,25 @@ public final class FrameInput {
     }
 
     /**
-     * The next bytes.
+     * Reads exactly {@code count} bytes.
      *
-     * @throws EOFException if the stream ends before them
+     * @throws EOFException if the stream ends first
      */
     public byte[] bytes(int count) throws IOException {
         byte[] bytes = new byte[count];
         if (fill(bytes, 0, count) < count) {
-            throw new EOFException("The other end closed the connection.");
+            throw new EOFException("The peer closed the connection.");
         }
         return bytes;
     }
 
     /**
-     * The next frame, without its length field.
+     * Reads the next frame, without its length field.
      *
-     * @param maxBytes the most that its length may claim
-     * @return null if the stream ends before a frame begins
+     * @param maxBytes the maximum frame length
+     * @return the frame, or null if the stream ends between frames
      * @throws EOFException if the stream ends within a frame
-     * @throws WireFormatException if the frame is longer than allowed, or shorter than possible
+     * @throws WireFormatException if the frame is too long or too short
      */
     public byte @Nullable [] frame(int maxBytes) throws IOException, WireFormatException {
         int read = fill(lengthField, 0, lengthField.length);
@@ -83,7 +85,7 @@ public final class FrameInput {
         }
         int length = ByteBuffer.wrap(lengthField).getInt();
         if (length < FrameCodec.HEADER_BYTES || length > maxBytes) {
-            throw new WireFormatException("A frame claims " + Integer.toUnsignedString(length) + " bytes; from "
+            throw new WireFormatException("A frame declares a length of " + Integer.toUnsignedString(length) + " bytes; from "
                     + FrameCodec.HEADER_BYTES + " to " + maxBytes + " are allowed.");
         }
         return body(length);
@@ -105,10 +107,10 @@ public final class FrameInput {
     }
 
     private static EOFException cutOff() {
-        return new EOFException("The other end closed the connection in the middle of a frame.");
+        return new EOFException("The peer closed the connection in the middle of a frame.");
     }
 
-    /** Fills as much as there is; less than asked for only where the stream ends. */
+    /** Reads {@code length} bytes, or fewer if the stream ends, and returns the count. */
     private int fill(byte[] target, int offset, int length) throws IOException {
         int filled = 0;
         while (filled < length) {
@@ -117,7 +119,7 @@ public final class FrameInput {
                 System.arraycopy(buffer, position, target, offset + filled, count);
                 position += count;
                 filled += count;
-            } else if (length - filled >= buffer.length) { // past the buffer: no need to copy it twice
+            } else if (length - filled >= buffer.length) { // bypass the buffer to avoid a second copy
                 int count = read(target, offset + filled, length - filled);
                 if (count < 0) {
                     return filled;

@@ -3,10 +3,10 @@ package dev.pando.transport.codec;
 import java.io.IOException;
 
 /**
- * One type of frame: its code, and how its body is written and read.
+ * A frame type: its code, and the encoder and decoder of its body.
  *
- * @param code part of the protocol: never changed, and never used again for something else
- * @param body what stands in it: a packet, or for the rules a message
+ * @param code part of the protocol; never changed or reused
+ * @param body the class of the body: a packet or a Raft message
  */
 record FrameType<T>(int code, Class<T> body, Encoder<T> encoder, Decoder<T> decoder) {
 

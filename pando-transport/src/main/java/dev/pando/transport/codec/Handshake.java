@@ -10,10 +10,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The first frame in each direction, and the magic before it. Its layout is the same at every protocol level, since no
- * level is agreed on yet: later versions only add fields at the end, and this one ignores what it does not know there.
+ * Encodes and decodes the handshake: the magic bytes and the first frame in each direction. The layout is the same at
+ * every protocol level, because no level is agreed yet. Later versions may only append fields, which this one ignores.
  *
- * <p>Stateless; any thread.
+ * <p>Stateless and thread-safe.
  */
 public final class Handshake {
     private static final int HELLO = 1;
@@ -24,17 +24,17 @@ public final class Handshake {
 
     private Handshake() {}
 
-    /** What each end says first of all, so that whoever speaks something else is known by it. */
+    /** Returns the bytes that each side sends first, so that other protocols are recognized. */
     public static byte[] magic() {
         return MAGIC.clone();
     }
 
-    /** How the frames are written: all but {@link #write} needs no I/O. */
+    /** Writes the body of a handshake frame. */
     private interface Body {
         void write(Output out) throws IOException;
     }
 
-    /** Magic and hello. */
+    /** Encodes the magic bytes and a hello. */
     public static byte[] encode(Hello hello) {
         return encode(HELLO, out -> {
             out.u16(hello.minLevel());
@@ -48,7 +48,7 @@ public final class Handshake {
         });
     }
 
-    /** Magic and verdict. */
+    /** Encodes the magic bytes and a verdict. */
     public static byte[] encode(Verdict verdict) {
         if (verdict instanceof Verdict.Welcome welcome) {
             return encode(WELCOME, out -> {
@@ -94,7 +94,7 @@ public final class Handshake {
         in.i64();
         int type = in.u8();
         if (type != HELLO) {
-            throw new WireFormatException("The first frame is of type " + type + " and no hello.");
+            throw new WireFormatException("The first frame is of type " + type + ", not a hello.");
         }
         Hello hello = new Hello(
                 in.u16(),
@@ -112,7 +112,7 @@ public final class Handshake {
     }
 
     /**
-     * Reads the answer to a hello.
+     * Reads the response to a hello.
      *
      * @param frame everything after the length field
      */
@@ -124,7 +124,7 @@ public final class Handshake {
             case WELCOME -> welcome(hello, in);
             case REFUSAL -> new Verdict.Refusal(ofCode(in.u8()), in.text());
             default ->
-                throw new WireFormatException("The first frame is of type " + type + ", neither welcome nor refusal.");
+                throw new WireFormatException("The first frame is of type " + type + ", neither a welcome nor a rejection.");
         };
     }
 
@@ -132,7 +132,7 @@ public final class Handshake {
         Verdict.Welcome welcome =
                 new Verdict.Welcome(in.u16(), in.cluster(), in.member(), maxEntryBytes(in), in.i64(), in.u8());
         if (welcome.level() < hello.minLevel() || welcome.level() > hello.maxLevel()) {
-            throw new WireFormatException("The welcome chose protocol level " + welcome.level() + "; "
+            throw new WireFormatException("The peer chose protocol level " + welcome.level() + "; "
                     + levels(hello.minLevel(), hello.maxLevel()) + " had been offered.");
         }
         return welcome;
@@ -141,14 +141,14 @@ public final class Handshake {
     private static int maxEntryBytes(Input in) throws WireFormatException {
         int bytes = in.u31();
         if (bytes > LogEntry.MAX_PAYLOAD_BYTES) {
-            throw new WireFormatException("An entry bound of " + bytes + " bytes is above 64 MiB.");
+            throw new WireFormatException("The peer's entry size limit of " + bytes + " bytes is above 64 MiB.");
         }
         return bytes;
     }
 
     /**
-     * Answers a hello: agrees on the highest level that both ends speak, or refuses where there is none, and asks the
-     * acceptor about everything else. The level of its welcome is replaced by the one agreed on.
+     * Responds to a hello. Agrees on the highest protocol level that both sides support, or rejects the hello if there
+     * is none. The acceptor decides everything else; the level in its welcome is replaced by the agreed one.
      */
     public static Verdict answer(Hello hello, Transport.Acceptor acceptor) {
         int highest = acceptor.highestLevel();
@@ -156,7 +156,7 @@ public final class Handshake {
         if (level < Math.max(hello.minLevel(), ProtocolLevel.LOWEST)) {
             return new Verdict.Refusal(
                     Verdict.Code.LEVEL,
-                    "This member speaks protocol " + levels(ProtocolLevel.LOWEST, highest) + ", you speak "
+                    "The member supports protocol " + levels(ProtocolLevel.LOWEST, highest) + ", but the connecting side supports "
                             + levels(hello.minLevel(), hello.maxLevel()) + ": upgrade the older one.");
         }
         Verdict verdict = acceptor.greet(hello);
@@ -167,7 +167,7 @@ public final class Handshake {
         return lowest == highest ? "level " + lowest : "levels " + lowest + " to " + highest;
     }
 
-    /** Part of the protocol: never changed. */
+    /** Returns the wire code, which never changes. */
     static int code(Verdict.Code code) {
         return switch (code) {
             case LEVEL -> 0;
@@ -182,7 +182,7 @@ public final class Handshake {
         };
     }
 
-    /** A newer member may have reasons that this version has no code for; what it says is still worth reading. */
+    /** Maps unknown codes from newer members to {@code OPTIONS}, so that their explanation is still shown. */
     private static Verdict.Code ofCode(int code) {
         return switch (code) {
             case 0 -> Verdict.Code.LEVEL;

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the fields of one frame. Whatever claims a length or a count is held against the bytes that are left before
- * anything is allocated for it: what reading a frame allocates is bounded by a small multiple of the frame.
+ * Reads the fields of one frame. Every length and count is checked against the remaining bytes before anything is
+ * allocated, so decoding allocates at most a small multiple of the frame's size.
  */
 public final class Input {
     private static final byte[] EMPTY = {};
@@ -27,8 +27,8 @@ public final class Input {
 
     /**
      * @param bytes the frame without its length field; must not change afterwards, since entries keep slices of it
-     * @param position where to begin
-     * @param group whose entries these are
+     * @param position the offset at which to start
+     * @param group the Raft group of the entries
      */
     Input(byte[] bytes, int position, long group) {
         this.bytes = bytes;
@@ -51,27 +51,27 @@ public final class Input {
         return Short.toUnsignedInt(buffer.getShort());
     }
 
-    /** A number of 32 bits of which this version only takes the lower half. */
+    /** Reads a 32-bit number that must not be negative. */
     int u31() throws WireFormatException {
         require(Integer.BYTES);
         int value = buffer.getInt();
         if (value < 0) {
-            throw new WireFormatException("A number of " + Integer.toUnsignedString(value) + " is out of range.");
+            throw new WireFormatException("The number " + Integer.toUnsignedString(value) + " is out of range.");
         }
         return value;
     }
 
-    /** All 64 bits: a random id, or a signed number. */
+    /** Reads any 64-bit value, such as a random id or a signed number. */
     long i64() throws WireFormatException {
         require(Long.BYTES);
         return buffer.getLong();
     }
 
-    /** An index, a term or another count: never negative. */
+    /** Reads a non-negative 64-bit value, such as an index or a term. */
     long u63() throws WireFormatException {
         long value = i64();
         if (value < 0) {
-            throw new WireFormatException("A number of " + Long.toUnsignedString(value) + " is out of range.");
+            throw new WireFormatException("The number " + Long.toUnsignedString(value) + " is out of range.");
         }
         return value;
     }
@@ -79,7 +79,7 @@ public final class Input {
     boolean flag() throws WireFormatException {
         int value = u8();
         if (value > 1) {
-            throw new WireFormatException("A flag is 0 or 1, not " + value + ".");
+            throw new WireFormatException("A flag must be 0 or 1, not " + value + ".");
         }
         return value == 1;
     }
@@ -104,7 +104,7 @@ public final class Input {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(utf8).toString();
         } catch (CharacterCodingException e) {
-            throw new WireFormatException("A text is not in UTF-8.", e);
+            throw new WireFormatException("A string is not valid UTF-8.", e);
         }
     }
 
@@ -123,7 +123,7 @@ public final class Input {
         return Arrays.copyOfRange(bytes, from, from + length);
     }
 
-    /** As {@link #blob}, not copied: a slice of the frame that can't be written to. */
+    /** Like {@link #blob}, but returns a read-only slice of the frame instead of a copy. */
     ByteBuffer slice() throws WireFormatException {
         int length = u31();
         require(length);
@@ -132,7 +132,7 @@ public final class Input {
         return slice;
     }
 
-    /** @param most how many there may be, since each costs more memory than the bytes that claim it */
+    /** @param most the maximum count, needed because each blob takes more memory than wire bytes */
     List<byte[]> blobs(int most) throws WireFormatException {
         int count = count(Integer.BYTES, most);
         List<byte[]> blobs = new ArrayList<>(count);
@@ -142,7 +142,7 @@ public final class Input {
         return Collections.unmodifiableList(blobs);
     }
 
-    /** Records of entries, not copied: each entry is a slice of the frame. */
+    /** Reads entry records without copying: each entry is a slice of the frame. */
     List<LogEntry> records() throws WireFormatException {
         int count = count(LogEntry.HEADER_BYTES, Integer.MAX_VALUE);
         Entries.Builder entries = new Entries.Builder();
@@ -157,15 +157,15 @@ public final class Input {
     }
 
     /**
-     * The count that stands before a list.
+     * Reads and validates the element count of a list.
      *
-     * @param elementBytes the fewest that an element takes
-     * @param most how many there may be in any case
+     * @param elementBytes the minimum size of an element
+     * @param most the maximum count
      */
     int count(int elementBytes, int most) throws WireFormatException {
         int count = u31();
         if (count > most || count > buffer.remaining() / elementBytes) {
-            throw new WireFormatException("A list claims " + count + " elements, with " + buffer.remaining()
+            throw new WireFormatException("A list declares " + count + " elements, with " + buffer.remaining()
                     + " bytes left in the frame and at most " + most + " allowed.");
         }
         return count;
@@ -174,14 +174,14 @@ public final class Input {
     /** @throws WireFormatException unless everything was read */
     void end() throws WireFormatException {
         if (buffer.hasRemaining()) {
-            throw new WireFormatException("The frame has " + buffer.remaining() + " bytes too many.");
+            throw new WireFormatException("The frame has " + buffer.remaining() + " trailing bytes.");
         }
     }
 
     private void require(int length) throws WireFormatException {
         if (buffer.remaining() < length) {
             throw new WireFormatException(
-                    "The frame is cut off: " + length + " bytes were to come, " + buffer.remaining() + " are left.");
+                    "The frame is truncated: " + length + " more bytes were expected, but " + buffer.remaining() + " are left.");
         }
     }
 }

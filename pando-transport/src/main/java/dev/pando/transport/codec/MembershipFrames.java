@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Joining, leaving, other changes of the membership, and transfers of leadership: codes 48 to 63. */
+/** Encodes and decodes the frames for membership changes and leadership transfer: codes 48 to 63. */
 final class MembershipFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(48, Packet.Join.class, MembershipFrames::write, MembershipFrames::join),

@@ -12,14 +12,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where encoded fields go. There are two: {@link Measure} only counts, so that a frame's length is known before its
- * first byte is written, and {@link BufferedOutput} writes. As one piece of code drives both, they can't disagree.
+ * A sink for encoded fields. {@link Measure} only counts, so that a frame's length is known before its first byte is
+ * written, and {@link BufferedOutput} writes. The same encoder drives both, so they cannot disagree.
  */
 public interface Output {
-    /** The most bytes that {@link #text} takes: its length has 16 bits. */
+    /** The maximum size of a {@link #text}, whose length field has 16 bits. */
     int MAX_TEXT_BYTES = 0xffff;
 
-    /** What is kept of a sentence for a person. A frame with nothing else of any length stays far below 4 KiB. */
+    /**
+     * The size to which a human-readable message is truncated. A frame with no other variable-length field stays far
+     * below 4 KiB.
+     */
     int MAX_SENTENCE_BYTES = 1_000;
 
     void u8(int value) throws IOException;
@@ -30,10 +33,10 @@ public interface Output {
 
     void u64(long value) throws IOException;
 
-    /** These bytes as they are, without a length. */
+    /** Writes raw bytes, without a length. */
     void bytes(byte[] value, int offset, int length) throws IOException;
 
-    /** The records as they are; each begins with its own length. */
+    /** Writes the records unchanged; each begins with its own length. */
     void run(EntryRun run) throws IOException;
 
     default void flag(boolean value) throws IOException {
@@ -62,7 +65,7 @@ public interface Output {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         if (utf8.length > MAX_TEXT_BYTES) {
             throw new IllegalArgumentException(
-                    "A text of " + utf8.length + " bytes can't be sent; the most is 65,535.");
+                    "A string of " + utf8.length + " bytes can't be sent; the limit is 65,535.");
         }
         u16(utf8.length);
         bytes(utf8, 0, utf8.length);
@@ -75,7 +78,10 @@ public interface Output {
         }
     }
 
-    /** A sentence for a person, cut after {@value #MAX_SENTENCE_BYTES} bytes: no message may cost a connection. */
+    /**
+     * Writes a human-readable message, truncated to {@value #MAX_SENTENCE_BYTES} bytes so that a long one cannot break
+     * the connection.
+     */
     default void sentence(String value) throws IOException {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         int end = Math.min(utf8.length, MAX_SENTENCE_BYTES);
@@ -86,13 +92,13 @@ public interface Output {
         bytes(utf8, 0, end);
     }
 
-    /** Bytes with their length before them. */
+    /** Writes length-prefixed bytes. */
     default void blob(byte[] value) throws IOException {
         u32(value.length);
         bytes(value, 0, value.length);
     }
 
-    /** What is left of a buffer, which stays as it is, with its length before it. */
+    /** Writes a buffer's remaining bytes with a length prefix, without changing the buffer. */
     default void blob(ByteBuffer value) throws IOException {
         byte[] bytes = value.hasArray() ? value.array() : new byte[value.remaining()];
         int offset = value.hasArray() ? value.arrayOffset() + value.position() : 0;

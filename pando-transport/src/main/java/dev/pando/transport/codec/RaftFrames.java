@@ -7,7 +7,7 @@ import dev.pando.core.message.Message;
 import java.io.IOException;
 import java.util.List;
 
-/** The messages of the rules: codes 16 to 31. */
+/** Encodes and decodes the frames for Raft messages: codes 16 to 31. */
 final class RaftFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(16, Message.VoteRequest.class, RaftFrames::write, RaftFrames::voteRequest),
@@ -22,7 +22,7 @@ final class RaftFrames {
 
     private RaftFrames() {}
 
-    /** All messages begin alike. */
+    /** Writes the fields that all messages begin with. */
     private static void head(Message message, Output out) throws IOException {
         out.member(message.from());
         out.member(message.to());
@@ -73,12 +73,12 @@ final class RaftFrames {
         return new Message.AppendRequest(from, to, term, previousIndex, previousTerm, entries, commitIndex, round);
     }
 
-    /** The rules rely on it, and a stranger's bytes must not be able to break them. */
+    /** The Raft core relies on contiguous entries, and bytes from the network must not break its invariants. */
     private static void requireNoGaps(long previousIndex, List<LogEntry> entries) throws WireFormatException {
         long index = previousIndex;
         for (EntryRun run : Entries.runsOf(entries)) {
             if (run.first().index() - 1 != index) {
-                throw new WireFormatException("Entry " + run.first().index() + " follows " + index + ".");
+                throw new WireFormatException("The entries are not contiguous: entry " + run.first().index() + " follows " + index + ".");
             }
             index = run.last().index();
         }

@@ -3,7 +3,7 @@ package dev.pando.transport.codec;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 
-/** Why a request was not carried out, as it stands in several packets. */
+/** Encodes the reason for a rejection, which several packets contain. */
 final class RefusalField {
     private RefusalField() {}
 
@@ -17,7 +17,7 @@ final class RefusalField {
         return new Packet.Refusal(ofCode(in.u8()), in.optionalText(), in.text());
     }
 
-    /** Part of the protocol: never changed. */
+    /** Returns the wire code, which never changes. */
     static int code(Packet.Refusal.Code code) {
         return switch (code) {
             case NOT_LEADER -> 0;
@@ -43,7 +43,7 @@ final class RefusalField {
             case 6 -> Packet.Refusal.Code.CLOSED;
             case 7 -> Packet.Refusal.Code.STALE;
             case 8 -> Packet.Refusal.Code.HALTED;
-            default -> throw new WireFormatException("No refusal has the code " + code + ".");
+            default -> throw new WireFormatException("Unknown rejection code " + code + ".");
         };
     }
 }

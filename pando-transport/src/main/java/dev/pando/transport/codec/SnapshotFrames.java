@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Snapshots, piece by piece: codes 96 to 111. */
+/** Encodes and decodes the frames for chunked snapshot transfer: codes 96 to 111. */
 final class SnapshotFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(96, Packet.SnapshotQuery.class, SnapshotFrames::write, SnapshotFrames::query),
@@ -67,7 +67,7 @@ final class SnapshotFrames {
             ConfigurationAt latest = new ConfigurationAt(configurationIndex, Configuration.decode(configuration));
             return new SnapshotPoint(index, term, timeMs, latest, removed);
         } catch (IllegalArgumentException e) {
-            throw new WireFormatException("What a snapshot stands for can't be: " + e.getMessage(), e);
+            throw new WireFormatException("The snapshot's metadata is not valid: " + e.getMessage(), e);
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How a member sees its cluster: codes 64 to 79. */
+/** Encodes and decodes the status frames: codes 64 to 79. */
 final class StatusFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(64, Packet.Status.class, StatusFrames::write, StatusFrames::status),
@@ -17,12 +17,12 @@ final class StatusFrames {
     /** A configuration has at most 3 times 1,000 servers. */
     private static final int MAX_MEMBERS = 3_000;
 
-    /** Of a member without any text. */
+    /** The size of a member whose strings are empty. */
     private static final int MEMBER_BYTES = 16 + 4 * Short.BYTES + 3 * Long.BYTES;
 
     private static final int FIGURE_BYTES = Short.BYTES + Long.BYTES;
 
-    /** Of an event without any text. */
+    /** The size of an event whose strings are empty. */
     private static final int EVENT_BYTES = 3 * Long.BYTES + 2 * Short.BYTES + 1;
 
     private StatusFrames() {}
@@ -105,7 +105,7 @@ final class StatusFrames {
         for (int i = 0; i < count; i++) {
             String name = in.text();
             if (figures.put(name, in.i64()) != null) {
-                throw new WireFormatException("The figure " + name + " is said twice.");
+                throw new WireFormatException("The metric " + name + " appears twice.");
             }
         }
         return Collections.unmodifiableMap(figures);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a member has stored, and in which term it is, for one who has lost that: codes 112 to 127. */
+/** Encodes and decodes the frames with which a member recovers lost entries or its lost term: codes 112 to 127. */
 final class StoredFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(112, Packet.ReadStored.class, StoredFrames::write, StoredFrames::readStored),

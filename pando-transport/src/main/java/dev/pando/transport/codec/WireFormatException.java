@@ -1,6 +1,6 @@
 package dev.pando.transport.codec;
 
-/** Bytes that are no frame of this protocol. Says in one sentence what is wrong with them. */
+/** Thrown when bytes are not a valid frame. The message says what is wrong. */
 public final class WireFormatException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,4 @@
-/** Packets as bytes: frames, their types, and the handshake. Pure: no thread, socket or clock. */
+/** The wire encoding of packets: frames, frame types and the handshake. It uses no threads, sockets or clock. */
 @NullMarked
 package dev.pando.transport.codec;
 

@@ -10,12 +10,11 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 
 /**
- * The two directions of a socket's channel as streams that wait, and a way to write that does not. The channel is one that
- * does not block: only so can a thread that must not wait write what the network takes at once. One thread reads, and
- * one at a time writes; any closes.
+ * Wraps a non-blocking socket channel in blocking streams, and adds a non-blocking write for threads that must not
+ * wait. One thread reads, one thread at a time writes, and any thread may close.
  */
 final class ChannelStreams implements AutoCloseable {
-    /** The JDK keeps a direct buffer per thread, as large as the largest transfer of an array that it has seen. */
+    /** Limits one transfer, because the JDK caches a direct buffer per thread as large as its largest transfer. */
     private static final int TRANSFER_BYTES = 128 << 10;
 
     private final SocketChannel channel;
@@ -24,7 +23,7 @@ final class ChannelStreams implements AutoCloseable {
     private final InputStream input = new Input();
     private final WaitlessOutput output = new Output();
 
-    /** @param channel connected; does not block from now on */
+    /** @param channel a connected channel, which is switched to non-blocking mode */
     ChannelStreams(SocketChannel channel) throws IOException {
         this.channel = channel;
         this.readable = Selector.open();
@@ -52,7 +51,7 @@ final class ChannelStreams implements AutoCloseable {
         return output;
     }
 
-    /** Ends what waits in either direction. The channel itself is closed by whoever has opened it. */
+    /** Wakes blocked readers and writers. The channel's owner closes the channel itself. */
     @Override
     public void close() throws IOException {
         try {
@@ -69,18 +68,21 @@ final class ChannelStreams implements AutoCloseable {
             throw (IOException) new SocketException("Socket closed").initCause(e);
         }
         if (Thread.interrupted()
-                && !selector.isOpen()) { // nobody has a reason to interrupt; a selector would not wait again
+                && !selector.isOpen()) { // clear stray interrupts, or select would spin
             throw new SocketException("Socket closed");
         }
     }
 
-    /** What is done with a channel. */
+    /** A read or write on the channel. */
     @FunctionalInterface
     private interface Transfer {
         int run() throws IOException;
     }
 
-    /** A channel closes itself when a thread that was interrupted uses it, which may be anybody's: that is put aside meanwhile. */
+    /**
+     * Runs a transfer with the interrupt flag cleared. The caller may be any thread, and a channel closes itself when
+     * an interrupted thread uses it.
+     */
     private static int uninterrupted(Transfer transfer) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
@@ -93,10 +95,10 @@ final class ChannelStreams implements AutoCloseable {
     }
 
     private final class Input extends InputStream {
-        /** Of the array that was read into last, which often is the one that is read into next. */
+        /** Wraps the array of the last read, which the next read often uses again. */
         private ByteBuffer view = ByteBuffer.allocate(0);
 
-        /** Whether there may be more at once. */
+        /** Whether the last read filled its buffer, so that more data may be ready. */
         private boolean mayHaveMore;
 
         @Override

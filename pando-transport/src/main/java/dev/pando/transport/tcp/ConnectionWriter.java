@@ -9,19 +9,20 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes what is queued, as much of it as there is with each write. One thread runs it. What is little may be written by
- * whoever sends it, without waiting ({@link #flush}); what the network does not take then, the thread writes.
+ * Writes a connection's queued packets, batching as many as possible into each write. One writer thread runs it. A
+ * sender may write a small batch itself without blocking ({@link #flush}); the writer thread then writes whatever the
+ * socket did not accept.
  */
 final class ConnectionWriter {
     private static final int BUFFER_BYTES = 128 << 10;
 
-    /** Up to this a packet is written by whoever sends it; it fits into the buffer. */
+    /** The largest batch that a sender writes itself. It fits in the buffer. */
     private static final int LITTLE_BYTES = BUFFER_BYTES;
 
     private final SendQueue queue;
     private final TimedStream stream;
 
-    /** Whoever has taken from the queue has this. */
+    /** Used only by the thread that has currently taken the queue's items. */
     private final BufferedOutput out;
 
     ConnectionWriter(SendQueue queue, OutputStream stream) {
@@ -30,12 +31,12 @@ final class ConnectionWriter {
         this.out = new BufferedOutput(this.stream, BUFFER_BYTES);
     }
 
-    /** For how long the other end has read nothing although there was something to read. Any thread. */
+    /** Returns how long a write has been blocked because the peer is not reading. Thread-safe. */
     long stuckNanos() {
         return stream.writingNanos();
     }
 
-    /** For how long nothing was sent. Any thread. */
+    /** Returns how long nothing has been sent. Thread-safe. */
     long idleNanos() {
         return stream.idleNanos();
     }
@@ -54,7 +55,7 @@ final class ConnectionWriter {
         }
     }
 
-    /** Sees to it that what is queued is sent: on the calling thread where that does not make it wait. */
+    /** Sends the queued packets: on the calling thread if that does not block, otherwise by waking the writer. */
     void flush() throws IOException {
         Queue<SendQueue.Item> taken = stream.canWriteNow() ? queue.takeLittle(LITTLE_BYTES) : null;
         if (taken == null) {
@@ -86,8 +87,8 @@ final class ConnectionWriter {
         long before = out.written();
         FrameCodec.write(item.group(), packet, item.bytes(), out);
         if (out.written() - before != item.bytes()) {
-            // The length went out already; what follows would be read as garbage.
-            throw new IllegalStateException("A packet was changed while it waited to be sent: " + packet.getClass());
+            // The length is already written, so the peer would misread everything that follows.
+            throw new IllegalStateException("A packet was modified while it was queued: " + packet.getClass());
         }
         queue.sent(item.bytes());
     }

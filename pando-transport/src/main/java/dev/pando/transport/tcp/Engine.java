@@ -6,9 +6,9 @@ import dev.pando.transport.tls.UnusableFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all parts of one transport share.
+ * The components that all parts of one transport share.
  *
- * @param tls null where connections are without
+ * @param tls the TLS layer, or null if TLS is off
  */
 record Engine(
         TcpOptions options,
@@ -19,7 +19,7 @@ record Engine(
         TrafficCount traffic,
         @Nullable TlsLayer tls) {
 
-    /** @throws IllegalArgumentException if the files for TLS can't be used */
+    /** @throws IllegalArgumentException if the TLS files are unusable */
     static Engine of(TcpOptions options, Sockets sockets) {
         CredentialFiles files = files(options);
         Threads threads = new Threads(options.threadFactory());

@@ -12,44 +12,44 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds how many connections have not greeted yet. When there is no room, one gives way: refusing the newest would let a
- * few silent strangers keep every member out. It is one of those from the address that has the most of them, so that
- * whoever floods the port is in its own way; among these one that has said nothing yet, and the oldest of these, which had
- * the most time.
+ * Limits the number of connections that have not completed the handshake. At the limit, one of them is evicted:
+ * rejecting the newest instead would let a few idle connections lock out every member. The victim comes from the
+ * address with the most pending connections, so a flood mostly evicts itself. Among those, connections that have sent
+ * nothing go first, and then the oldest.
  */
 final class GreetingSlots {
     private final int max;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition left = lock.newCondition();
 
-    /** In the order they came. Guarded by the lock. */
+    /** In arrival order. Guarded by the lock. */
     private final Map<Guest, Standing> guests = new LinkedHashMap<>();
 
     GreetingSlots(int max) {
         this.max = max;
     }
 
-    /** How far a guest has got. */
+    /** The progress of a pending connection. */
     private enum Standing {
         SILENT,
         SPEAKING,
-        /** It was told to give way. */
+        /** The connection is being evicted. */
         LEAVING
     }
 
-    /** Somebody who has not greeted yet. */
+    /** A connection that has not completed the handshake. */
     interface Guest {
-        /** Where it is. */
+        /** Returns the peer's address. */
         InetAddress from();
 
-        /** Leave soon; there are too many. Must not block. */
+        /** Closes the connection soon because too many are pending. Must not block. */
         void giveWay();
 
-        /** Leave soon; nobody is let in any more. Must not block. */
+        /** Closes the connection soon because the listener is closing. Must not block. */
         void dismiss();
     }
 
-    /** Takes a slot; waits until whoever gives way for it has left. */
+    /** Takes a slot. If none is free, evicts a connection and waits until it has left. */
     void enter(Guest guest) {
         lock.lock();
         try {
@@ -80,12 +80,12 @@ final class GreetingSlots {
         Map<InetAddress, Long> crowds =
                 staying.stream().collect(Collectors.groupingBy(Guest::from, Collectors.counting()));
         Function<Guest, Long> crowd = guest -> crowds.getOrDefault(guest.from(), 0L);
-        return staying.stream() // the first of equals is the oldest
+        return staying.stream() // ties go to the oldest
                 .min(Comparator.comparing(crowd).reversed().thenComparing(guests::get))
                 .orElse(null);
     }
 
-    /** Something has come from it. */
+    /** Records that the connection has sent data. */
     void hasSpoken(Guest guest) {
         lock.lock();
         try {
@@ -105,7 +105,7 @@ final class GreetingSlots {
         }
     }
 
-    /** Sends everybody away. */
+    /** Closes all pending connections. */
     void clear() {
         lock.lock();
         try {

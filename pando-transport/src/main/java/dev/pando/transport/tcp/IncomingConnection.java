@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A socket that was accepted: at first a guest that has to greet in time, then a connection. A thread of its own runs
- * it, and becomes the connection's reader.
+ * An accepted socket, which must complete the handshake in time to become a connection. It runs on its own thread,
+ * which then becomes the connection's reader.
  */
 final class IncomingConnection implements GreetingSlots.Guest {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingConnection.class);
@@ -38,7 +38,7 @@ final class IncomingConnection implements GreetingSlots.Guest {
     private final String remoteAddress;
     private final TcpConnection connection;
 
-    /** What is said to it; only the thread that runs it uses this. */
+    /** The stream for handshake responses. Used only by this connection's thread. */
     private OutputStream out;
 
     IncomingConnection(Engine engine, TcpListener listener, Transport.Acceptor acceptor, Socket socket)
@@ -67,8 +67,9 @@ final class IncomingConnection implements GreetingSlots.Guest {
         engine.quietLog()
                 .info(
                         QuietLog.Topic.SILENT,
-                        remoteAddress + " had not greeted when too many others came, and was closed.");
-        connection.end(CloseReason.Kind.LOST, "It gave way to newer connections.");
+                        remoteAddress + " was disconnected before completing the handshake, because too many connections "
+                                + "were pending.");
+        connection.end(CloseReason.Kind.LOST, "The connection was evicted by newer ones during the handshake.");
     }
 
     @Override
@@ -80,15 +81,15 @@ final class IncomingConnection implements GreetingSlots.Guest {
         engine.quietLog()
                 .info(
                         QuietLog.Topic.SILENT,
-                        remoteAddress + " did not greet within "
-                                + engine.options().greetingTimeout().toMillis() + " ms, and was closed.");
-        connection.end(CloseReason.Kind.LOST, "It did not greet in time.");
+                        remoteAddress + " did not complete the handshake within "
+                                + engine.options().greetingTimeout().toMillis() + " ms and was disconnected.");
+        connection.end(CloseReason.Kind.LOST, "The handshake timed out.");
     }
 
-    /** Who has greeted, and what else comes from there. */
+    /** A completed handshake: the peer's hello and the input for its further frames. */
     private record Greeted(Hello hello, FrameInput in) {}
 
-    /** Greets, and if that went well serves the connection until it ends. */
+    /** Performs the handshake and, if it succeeds, serves the connection until it ends. */
     void run() {
         try {
             Greeted greeted = greetInTime();
@@ -97,19 +98,19 @@ final class IncomingConnection implements GreetingSlots.Guest {
                 serve(acceptor.accepted(connection, greeted.hello));
             }
         } catch (IOException e) {
-            LOG.debug("{} went away before it had greeted: {}", remoteAddress, e.getMessage());
+            LOG.debug("{} disconnected before completing the handshake: {}", remoteAddress, e.getMessage());
         } catch (RuntimeException | Error e) {
             connection.failed(e);
         } finally {
             connection.endClosedHere();
-            listener.greeted(this); // once more, for one that was closed before its greeting could begin
+            listener.greeted(this); // again, in case it was closed before the handshake began
             leave();
         }
     }
 
     private void serve(ConnectionHandler handler) {
         connection.receive(handler);
-        leave(); // before it is told: whoever hears of it may rely on there being a place
+        leave(); // first, so that the handler can rely on the connection's slot being free
         connection.tellClosed(handler);
     }
 
@@ -120,7 +121,7 @@ final class IncomingConnection implements GreetingSlots.Guest {
         }
     }
 
-    /** @return null if it is not to come in */
+    /** @return null if the handshake failed or was rejected */
     private @Nullable Greeted greetInTime() throws IOException {
         Watch.Task deadline = engine.watch().after(engine.options().greetingTimeout(), this::outOfTime);
         try {
@@ -138,12 +139,13 @@ final class IncomingConnection implements GreetingSlots.Guest {
             if (stranger == null) {
                 return refuse(new Verdict.Refusal(
                         Verdict.Code.CERTIFICATE,
-                        "This member takes TLS only: give certificates with tls() (--tls-cert, --tls-key, --tls-ca)."));
+                        "This member requires TLS: configure certificates with --tls-cert, --tls-key and "
+                                + "--tls-ca, or tls() in Java."));
             }
             return stranger == Stranger.TLS ? shakeHands(tls, all) : turnAway(stranger);
         } catch (WireFormatException e) {
             engine.quietLog()
-                    .info(QuietLog.Topic.STRANGER, remoteAddress + " could not be understood: " + e.getMessage());
+                    .info(QuietLog.Topic.STRANGER, remoteAddress + " sent an invalid handshake: " + e.getMessage());
             return null;
         } finally {
             deadline.cancel();
@@ -153,7 +155,7 @@ final class IncomingConnection implements GreetingSlots.Guest {
 
     private @Nullable Greeted turnAway(Stranger stranger) throws IOException {
         engine.quietLog()
-                .info(QuietLog.Topic.STRANGER, stranger.sentence() + ", by " + remoteAddress + ". It was closed.");
+                .info(QuietLog.Topic.STRANGER, stranger.sentence() + " from " + remoteAddress + ". The connection was closed.");
         sayAndClose(stranger.farewell());
         return null;
     }
@@ -168,13 +170,13 @@ final class IncomingConnection implements GreetingSlots.Guest {
             engine.quietLog()
                     .info(
                             QuietLog.Topic.DISTRUSTED,
-                            remoteAddress + " was not let in by TLS: " + TlsTroubles.inWords(e) + ".");
-            closeAfterLastWords(); // the alert
+                            remoteAddress + " failed the TLS handshake: " + TlsTroubles.inWords(e) + ".");
+            closeAfterLastWords(); // lets the peer read the TLS alert
             return null;
         }
     }
 
-    /** @return null if it was refused */
+    /** @return null if the handshake was rejected */
     private @Nullable Greeted greet(InputStream stream) throws IOException, WireFormatException {
         FrameInput in = new FrameInput(stream, FrameBound.GREETING_BYTES);
         byte[] magic = Handshake.magic();
@@ -206,7 +208,7 @@ final class IncomingConnection implements GreetingSlots.Guest {
 
     private @Nullable Greeted refuse(Verdict.Refusal refusal) throws IOException {
         engine.quietLog()
-                .info(QuietLog.Topic.REFUSED, remoteAddress + " was refused. It was told: " + refusal.reason());
+                .info(QuietLog.Topic.REFUSED, remoteAddress + " was rejected: " + refusal.reason());
         sayAndClose(Handshake.encode(refusal));
         return null;
     }
@@ -219,8 +221,8 @@ final class IncomingConnection implements GreetingSlots.Guest {
     }
 
     /**
-     * Closing a socket with unread bytes resets the connection, and then the last words may get lost. So their
-     * reader has a moment to close first.
+     * Gives the peer a moment to close first. Closing a socket with unread bytes resets the connection, which could
+     * discard the final response.
      */
     private void closeAfterLastWords() throws IOException {
         Watch.Task deadline = engine.watch().after(engine.options().closeTimeout(), connection::endClosedHere);

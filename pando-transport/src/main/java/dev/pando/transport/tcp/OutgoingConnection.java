@@ -24,7 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLException;
 
-/** Connects, greets, and then serves the connection. A thread of its own runs it, and becomes the reader. */
+/** Connects, performs the handshake and serves the connection. It runs on its own thread, which becomes the reader. */
 final class OutgoingConnection {
     private final Engine engine;
     private final String address;
@@ -44,7 +44,7 @@ final class OutgoingConnection {
         return connection;
     }
 
-    /** Runs until the connection has ended, and then tells the handler so. */
+    /** Runs until the connection ends, then notifies the handler. */
     void run() {
         try {
             greet(dial());
@@ -52,13 +52,13 @@ final class OutgoingConnection {
             connection.end(CloseReason.Kind.UNREACHABLE, e.getMessage());
         } catch (WireFormatException e) {
             connection.end(
-                    CloseReason.Kind.PROTOCOL, "What answers at " + address + " is no Pando member. " + e.getMessage());
+                    CloseReason.Kind.PROTOCOL, "The server at " + address + " is not a Pando member. " + e.getMessage());
         } catch (SSLException e) {
             connection.end(CloseReason.refused(new Verdict.Refusal(
-                    Verdict.Code.CERTIFICATE, "No TLS with " + address + ": " + TlsTroubles.inWords(e) + ".")));
+                    Verdict.Code.CERTIFICATE, "The TLS handshake failed with " + address + ": " + TlsTroubles.inWords(e) + ".")));
         } catch (TlsStreams.PlainTextException e) {
             connection.end(CloseReason.refused(new Verdict.Refusal(
-                    Verdict.Code.CERTIFICATE, "No TLS with " + address + ": " + e.getMessage() + ".")));
+                    Verdict.Code.CERTIFICATE, "The TLS handshake failed with " + address + ": " + e.getMessage() + ".")));
         } catch (IOException e) {
             connection.lost(e);
         } catch (RuntimeException | Error e) {
@@ -71,7 +71,7 @@ final class OutgoingConnection {
         }
     }
 
-    /** Nobody answers. The message says who was asked, and what to do. */
+    /** Thrown when no connection can be made. The message names the address and what to check. */
     private static final class UnreachableException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -85,7 +85,7 @@ final class OutgoingConnection {
         }
     }
 
-    /** Tries all that the host stands for, each with its share of the time. */
+    /** Tries each IP address of the host, sharing the connect timeout among them. */
     private Socket dial() throws UnreachableException, IOException {
         long deadline = System.nanoTime() + engine.options().connectTimeout().toNanos();
         Address target = target();
@@ -101,7 +101,7 @@ final class OutgoingConnection {
                 return socket;
             } catch (SocketTimeoutException e) {
                 problem =
-                        "no answer within " + engine.options().connectTimeout().toMillis() + " ms";
+                        "no response within " + engine.options().connectTimeout().toMillis() + " ms";
                 socket.close();
             } catch (IOException e) {
                 problem = String.valueOf(e.getMessage());
@@ -109,14 +109,14 @@ final class OutgoingConnection {
             }
         }
         throw new UnreachableException(
-                "Nobody can be reached at " + address + " (" + problem + "): is the member running there?");
+                "Can't connect to " + address + " (" + problem + "): is the member running there?");
     }
 
     private Address target() throws UnreachableException {
         try {
             Address target = Address.parse(address);
             if (target.port() == 0) {
-                throw new UnreachableException("The address '" + address + "' has port 0, which nobody can have.");
+                throw new UnreachableException("The address '" + address + "' has port 0, which is valid only for listening.");
             }
             return target;
         } catch (IllegalArgumentException e) {
@@ -153,7 +153,7 @@ final class OutgoingConnection {
         }
         if (verdict instanceof Verdict.Welcome welcome) {
             checkIdentity(welcome.member());
-            // Members agree on the bound; a client, which has none to speak of, takes what the member takes.
+            // Members agree on the limit; a client has none of its own and uses the member's.
             int maxEntryBytes =
                     Math.max(welcome.maxEntryBytes(), engine.options().maxEntryBytes());
             connection.open(in, FrameBound.open(maxEntryBytes));
@@ -164,21 +164,21 @@ final class OutgoingConnection {
         }
     }
 
-    /** A member's certificate may say which member it is for. */
+    /** Checks the member id in the peer's certificate, if it contains one. */
     private void checkIdentity(MemberId member) throws SSLException {
         if (engine.tls() != null && !engine.tls().isMember(connection, member)) {
-            throw new SSLException("its certificate is another member's than " + member);
+            throw new SSLException("the peer's certificate belongs to a member other than " + member);
         }
     }
 
     private Verdict verdict(FrameInput in) throws IOException, WireFormatException {
         byte[] magic = Handshake.magic();
         if (!Arrays.equals(in.bytes(magic.length), magic)) {
-            throw new WireFormatException("It does not begin as Pando's protocol does.");
+            throw new WireFormatException("Its response does not start with Pando's handshake.");
         }
         byte[] frame = in.frame(FrameBound.GREETING_BYTES);
         if (frame == null) {
-            throw new EOFException("It closed the connection without an answer to the greeting.");
+            throw new EOFException("The peer closed the connection without responding to the handshake.");
         }
         return Handshake.decodeVerdict(hello, frame);
     }
@@ -186,7 +186,7 @@ final class OutgoingConnection {
     private void outOfTime() {
         connection.end(
                 CloseReason.Kind.UNREACHABLE,
-                address + " took the connection, but did not answer within "
+                address + " accepted the connection, but did not respond within "
                         + engine.options().greetingTimeout().toMillis() + " ms: is it stopped, or overloaded?");
     }
 }

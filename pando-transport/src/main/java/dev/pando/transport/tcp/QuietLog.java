@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs what strangers cause, and little of it: whoever fills the port must not be able to fill the log. */
+/** A rate-limited log for events that remote peers can cause, so that flooding the port cannot flood the log. */
 final class QuietLog {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
     private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -15,28 +15,28 @@ final class QuietLog {
     private final Map<Topic, Said> said = new ConcurrentHashMap<>();
     private final Map<Topic, Integer> kept = new ConcurrentHashMap<>();
 
-    /** When something was said of a topic, and after how long it may be again. */
+    /** When a topic was last logged, and the interval before it may be logged again. */
     private record Said(long nanos, long pauseNanos) {
         boolean isOver(long now) {
             return now - nanos >= pauseNanos;
         }
 
-        /** Twice as long as the last pause where it goes on all the time. */
+        /** Doubles the interval if the events have continued, and resets it otherwise. */
         Said again(long now) {
             boolean hasEnded = now - nanos >= 4 * pauseNanos;
             return new Said(now, hasEnded ? FIRST_PAUSE_NANOS : Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS));
         }
     }
 
-    /** What is limited together. */
+    /** A category of messages that share a rate limit. */
     enum Topic {
-        /** Somebody spoke another protocol, or none. */
+        /** A peer used another protocol or sent an invalid handshake. */
         STRANGER,
-        /** A handshake that was not finished in time, or gave way to newer ones. */
+        /** A handshake timed out or was evicted by newer ones. */
         SILENT,
-        /** A certificate was missing, or not to be trusted. */
+        /** A certificate was missing or untrusted. */
         DISTRUSTED,
-        /** A hello was refused. */
+        /** A handshake was rejected. */
         REFUSED,
         /** An open connection broke the protocol. */
         PROTOCOL,
@@ -44,7 +44,7 @@ final class QuietLog {
         ACCEPT
     }
 
-    /** At info level, at first and then ever more seldom, and says how many were left out; all of it at debug level. */
+    /** Logs at info level at growing intervals, with the number of suppressed messages. Those go to debug level. */
     void info(Topic topic, String message) {
         if (!isDue(topic, System.nanoTime())) {
             kept.merge(topic, 1, Integer::sum);
@@ -55,11 +55,11 @@ final class QuietLog {
         if (left == null) {
             LOG.info("{}", message);
         } else {
-            LOG.info("{} ({} more like it since the last such line.)", message, left);
+            LOG.info("{} ({} similar messages were suppressed.)", message, left);
         }
     }
 
-    /** Whether it is said now; then it counts as said. */
+    /** Returns whether the topic may be logged now and, if so, records that it was. */
     boolean isDue(Topic topic, long now) {
         Said next = said.compute(topic, (t, last) -> {
             if (last == null) {

@@ -8,16 +8,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits to be sent on a connection, bounded in bytes. Any thread adds; one at a time takes, everything at once, and
- * says when it is through: the writer, who waits for it, or whoever has something to send that is little.
+ * A connection's outgoing packets, limited in bytes. Any thread may add. One consumer at a time takes all items and
+ * reports when it is done: either the writer thread, which blocks for items, or a sender writing a small batch itself.
  */
 final class SendQueue {
 
     /**
-     * What becomes one frame.
+     * One frame to send.
      *
-     * @param packet null for a keepalive
-     * @param bytes of the frame
+     * @param packet the packet, or null for a keepalive
+     * @param bytes the size of the frame
      */
     record Item(long group, @Nullable Packet packet, long bytes) {}
 
@@ -27,23 +27,23 @@ final class SendQueue {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition filled = lock.newCondition();
 
-    // Below: guarded by the lock.
+    // The fields below are guarded by the lock.
     private Queue<Item> items = new ArrayDeque<>();
 
-    /** For {@link #items}, when that is taken. */
+    /** Swapped with {@link #items} when a consumer takes them. */
     private Queue<Item> spare = new ArrayDeque<>();
 
     private boolean writerWaits;
 
-    /** Somebody has taken what was queued, and is not through with it. */
+    /** Whether a consumer has taken items and is not done yet. */
     private boolean taken;
 
-    /** Whoever has taken last could not send all of it. */
+    /** Whether the last consumer left bytes unwritten. */
     private boolean left;
 
     private boolean finished;
     private boolean aborted;
-    /** Of what is in {@link #items}, and of what was taken and not reported as sent. */
+    /** The size of {@link #items} plus the taken items not yet reported as sent. */
     private long queuedBytes;
 
     SendQueue(long maxBytes) {
@@ -51,9 +51,9 @@ final class SendQueue {
     }
 
     /**
-     * Adds a packet. It is sent when the writer is woken, or what is queued is taken.
+     * Adds a packet without waking the writer.
      *
-     * @return false if it was finished or is full; an empty queue takes a single packet of any size
+     * @return false if the queue is finished or full; an empty queue accepts one packet of any size
      */
     boolean offer(long group, Packet packet, long bytes) {
         lock.lock();
@@ -82,7 +82,7 @@ final class SendQueue {
         }
     }
 
-    /** Has the writer send what is queued. */
+    /** Wakes the writer to send the queued items. */
     void wakeWriter() {
         lock.lock();
         try {
@@ -100,9 +100,9 @@ final class SendQueue {
     }
 
     /**
-     * Takes all that is queued, for the writer; waits until there is something.
+     * Takes all queued items for the writer, blocking until there is work.
      *
-     * @return null if there is nothing and never will be; empty if only something is left of what was taken before
+     * @return null if the queue is finished and drained; empty if only unwritten bytes of an earlier batch remain
      */
     @Nullable Queue<Item> take() {
         lock.lock();
@@ -119,9 +119,10 @@ final class SendQueue {
     }
 
     /**
-     * Takes all that is queued, if that is no more than so many bytes and nobody else is at it; otherwise the writer does.
+     * Takes all queued items if they total at most {@code most} bytes and no other consumer is active. Otherwise leaves
+     * them to the writer.
      *
-     * @return null if there is nothing to do
+     * @return null if the caller has nothing to write
      */
     @Nullable Queue<Item> takeLittle(long most) {
         lock.lock();
@@ -148,7 +149,7 @@ final class SendQueue {
         return all;
     }
 
-    /** So many of the bytes that were taken are on their way. */
+    /** Records that this many of the taken bytes were sent. */
     void sent(long bytes) {
         lock.lock();
         try {
@@ -159,9 +160,9 @@ final class SendQueue {
     }
 
     /**
-     * Whoever has taken is through with it, and has emptied it.
+     * Reports that the consumer has emptied the items it took.
      *
-     * @param isLeft whether something of it could not be written, which the writer does now
+     * @param isLeft whether some bytes remain unwritten, which the writer then sends
      */
     void done(boolean isLeft) {
         lock.lock();
@@ -176,7 +177,7 @@ final class SendQueue {
         }
     }
 
-    /** Takes no more; what is queued can still be taken. */
+    /** Stops accepting items. Those already queued can still be taken. */
     void finish() {
         lock.lock();
         try {
@@ -187,7 +188,7 @@ final class SendQueue {
         }
     }
 
-    /** Takes no more and drops what is queued. */
+    /** Stops accepting items and discards those queued. */
     void abort() {
         lock.lock();
         try {

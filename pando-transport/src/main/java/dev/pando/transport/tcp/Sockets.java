@@ -12,7 +12,7 @@ import java.net.SocketException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
-/** The one place where sockets are made and set up. Stateless; any thread. */
+/** Creates and configures all sockets. Stateless and thread-safe. */
 class Sockets {
     private static final int BACKLOG = 256;
 
@@ -26,24 +26,24 @@ class Sockets {
         return ServerSocketChannel.open().socket();
     }
 
-    /** For both ends of every connection. */
+    /** Sets the socket options for either end of a connection. */
     static void tune(Socket socket) throws SocketException {
-        socket.setTcpNoDelay(true); // the writer gathers by itself
+        socket.setTcpNoDelay(true); // the writer does its own batching
         socket.setKeepAlive(true);
     }
 
     /**
-     * Begins to listen.
+     * Binds a server socket.
      *
-     * @throws BindException if the port is taken
-     * @throws IOException if the address does not resolve, is another machine's, or may not be used
+     * @throws BindException if the port is in use
+     * @throws IOException if the address does not resolve, is not local, or may not be bound
      */
     ServerSocket listen(Address address) throws IOException {
         InetAddress host = address.resolve().get(0);
         if (!isOfThisMachine(host)) {
             throw new IOException("Can't listen on " + address + ": " + host.getHostAddress()
-                    + " is not an address of this machine. Listen on one of its own, or on 0.0.0.0 for all of them,"
-                    + " and advertise the address that others reach.");
+                    + " is not an address of this host. Listen on a local address, or on 0.0.0.0 for all of"
+                            + " them, and advertise the address that others connect to.");
         }
         ServerSocket server = unbound();
         try {
@@ -66,7 +66,7 @@ class Sockets {
             return new IOException("Can't listen on " + address + ": " + cause + ". Choose another port.", e);
         }
         BindException clear = new BindException("Can't listen on " + address + ": port " + address.port()
-                + " is in use by another program. Stop that, or choose another port.");
+                + " is in use by another program. Stop that program or choose another port.");
         clear.initCause(e);
         return clear;
     }

@@ -7,14 +7,14 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what somebody speaks who does not begin with the magic, so that the log can say more than "garbage". */
+/** Identifies the protocol of a peer that does not start with Pando's magic bytes, for a more helpful log message. */
 enum Stranger {
-    HTTP("An HTTP request was sent to the Pando port"),
-    TLS("TLS was spoken to the Pando port, which is without TLS"),
-    SSH("SSH was spoken to the Pando port"),
-    UNKNOWN("Something that is not Pando's protocol was sent to the Pando port");
+    HTTP("The Pando port received an HTTP request"),
+    TLS("TLS is not enabled on the Pando port, but it received a TLS handshake"),
+    SSH("The Pando port received an SSH connection"),
+    UNKNOWN("The Pando port received data in an unknown protocol");
 
-    /** How many bytes it takes to tell. */
+    /** The number of bytes needed to identify the protocol. */
     static final int BYTES = 4;
 
     private static final List<String> HTTP_BEGINNINGS =
@@ -28,14 +28,14 @@ enum Stranger {
         this.sentence = sentence;
     }
 
-    /** Without a full stop. */
+    /** Returns the log message, without a final period. */
     String sentence() {
         return sentence;
     }
 
     /**
      * @param beginning the first {@value #BYTES} bytes
-     * @return null for whoever begins as Pando's protocol does
+     * @return null if they match Pando's magic bytes
      */
     static @Nullable Stranger of(byte[] beginning) {
         if (Arrays.equals(beginning, Arrays.copyOf(Handshake.magic(), BYTES))) {
@@ -52,15 +52,15 @@ enum Stranger {
         return isTls ? TLS : UNKNOWN;
     }
 
-    /** What to say before closing; empty for nothing. */
+    /** Returns the response to send before closing; empty for none. */
     byte[] farewell() {
         return switch (this) {
             case HTTP ->
                 ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: " + BODY.length()
                                 + "\r\nConnection: close\r\n\r\n" + BODY)
                         .getBytes(StandardCharsets.US_ASCII);
-            case TLS -> // by which a member or a client with TLS knows what it has found
-                Handshake.encode(new Verdict.Refusal(Verdict.Code.CERTIFICATE, "This member is without TLS."));
+            case TLS -> // lets a Pando peer that uses TLS recognize a plaintext member
+                Handshake.encode(new Verdict.Refusal(Verdict.Code.CERTIFICATE, "This member does not have TLS enabled."));
             case SSH, UNKNOWN -> new byte[0];
         };
     }

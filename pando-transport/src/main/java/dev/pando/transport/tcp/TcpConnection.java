@@ -20,27 +20,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One end of a connection. Its reader thread, which is the one that connected or greeted, calls the handler and
- * nothing else does; its writer thread sends what is queued; the watch looks for an end that has gone silent.
+ * One end of a TCP connection. The reader thread, which also performed the handshake, is the only one that calls the
+ * handler. The writer thread sends queued packets. The timer thread detects an unresponsive peer.
  *
- * <p>Whatever ends it sets the reason, closes the socket, and thereby lets both threads fall out of their calls. The
- * first reason counts.
+ * <p>Ending the connection sets the reason and closes the socket, which unblocks both threads. The first reason wins.
  */
 final class TcpConnection implements Connection {
     private static final Logger LOG = LoggerFactory.getLogger(TcpConnection.class);
     private static final int READ_BUFFER_BYTES = 128 << 10;
 
-    /** Only moves down this list. */
+    /** The connection's state, which only advances in this order. */
     private enum State {
-        /** Connecting, or greeting. */
+        /** Connecting or in the handshake. */
         OPENING,
         OPEN,
-        /** Closed here; the writer still sends what is queued, and the reader waits for the other end to close. */
+        /** Closed locally; the writer still drains the queue, and the reader waits for the peer to close. */
         CLOSING,
         ENDED
     }
 
-    /** What an open connection consists of. */
+    /** The parts that exist only once the connection is open. */
     private record Open(
             FrameInput in,
             int maxFrameBytes,
@@ -56,7 +55,7 @@ final class TcpConnection implements Connection {
     /** Changed only under the lock. */
     private volatile State state = State.OPENING;
 
-    // Below: guarded by the lock.
+    // The fields below are guarded by the lock.
     private @Nullable Socket socket;
     private @Nullable CloseReason reason;
 
@@ -73,9 +72,9 @@ final class TcpConnection implements Connection {
     }
 
     /**
-     * From now on this socket is closed when the connection ends.
+     * Attaches the socket that is closed when the connection ends.
      *
-     * @throws IOException if it has ended already; the socket is closed then
+     * @throws IOException if the connection has already ended; the socket is then closed
      */
     void attach(Socket attached) throws IOException {
         lock.lock();
@@ -88,19 +87,19 @@ final class TcpConnection implements Connection {
             lock.unlock();
         }
         attached.close();
-        throw new IOException("it was closed here");
+        throw new IOException("it was closed locally");
     }
 
-    /** From now on it goes over these, which have shaken hands. The reader thread only, before {@link #open}. */
+    /** Switches to TLS streams whose handshake is complete. Reader thread only, before {@link #open}. */
     void secure(TlsStreams streams) {
         tls = streams;
     }
 
     /**
-     * The handshake is done: packets may be sent.
+     * Opens the connection for packets after the handshake.
      *
-     * @param maxFrameBytes the longest frame to take or to send
-     * @throws IOException if it has ended meanwhile
+     * @param maxFrameBytes the longest frame to receive or send
+     * @throws IOException if the connection has ended meanwhile
      */
     void open(FrameInput in, int maxFrameBytes) throws IOException {
         Socket attached;
@@ -141,10 +140,10 @@ final class TcpConnection implements Connection {
         }
         inspection.cancel();
         close(attached, streams);
-        throw new IOException("it was closed here");
+        throw new IOException("it was closed locally");
     }
 
-    /** Gives the handler all that comes, until the connection ends. The reader thread only; once. */
+    /** Passes received packets to the handler until the connection ends. Called once, by the reader thread. */
     void receive(ConnectionHandler handler) {
         Open opened = open;
         if (opened == null) {
@@ -162,7 +161,7 @@ final class TcpConnection implements Connection {
             }
             end(CloseReason.Kind.LOST, remoteAddress + " closed the connection.");
         } catch (WireFormatException e) {
-            String detail = "What came from " + remoteAddress + " breaks the protocol. " + e.getMessage();
+            String detail = "Data from " + remoteAddress + " violates the protocol. " + e.getMessage();
             engine.quietLog().info(QuietLog.Topic.PROTOCOL, detail + " The connection was closed.");
             end(CloseReason.Kind.PROTOCOL, detail);
         } catch (IOException e) {
@@ -172,18 +171,18 @@ final class TcpConnection implements Connection {
         }
     }
 
-    /** A handler, or this library, has a fault: it costs this connection and no other. */
+    /** Handles a bug in a handler or in this library by closing only this connection. */
     void failed(Throwable e) {
         LOG.error("Handling the connection to {} failed; it was closed.", remoteAddress, e);
         end(CloseReason.Kind.CLOSED_HERE, "Handling the connection failed: " + e);
     }
 
-    /** Tells the handler that it is over. The reader thread only; last of all, and once. */
+    /** Notifies the handler that the connection has closed. Called once, as the reader thread's last action. */
     void tellClosed(ConnectionHandler handler) {
         try {
             handler.closed(this, reason());
         } catch (RuntimeException | Error e) {
-            LOG.error("The handler of the connection to {} failed when told that it closed.", remoteAddress, e);
+            LOG.error("The close handler of the connection to {} threw an exception.", remoteAddress, e);
         }
     }
 
@@ -193,7 +192,7 @@ final class TcpConnection implements Connection {
             if (secured != null) {
                 secured.finish();
             }
-            attached.shutdownOutput(); // the other end sees everything, then the end, and closes
+            attached.shutdownOutput(); // the peer reads everything, sees the end of the stream, and closes
         } catch (IOException e) {
             lost(e);
         } catch (RuntimeException | Error e) {
@@ -201,7 +200,7 @@ final class TcpConnection implements Connection {
         }
     }
 
-    /** The watch's: sends a keepalive where nothing else was sent, and ends a connection whose other end is silent. */
+    /** Sends a keepalive on an idle connection and closes an unresponsive one. Runs on the timer thread. */
     private void inspect() {
         Open opened = open;
         if (opened == null) {
@@ -209,7 +208,7 @@ final class TcpConnection implements Connection {
         }
         Duration timeout = engine.options().peerTimeout();
         if (opened.in.waitingNanos() > timeout.toNanos()) {
-            end(CloseReason.Kind.LOST, "Nothing came from " + remoteAddress + " for " + timeout.toMillis() + " ms.");
+            end(CloseReason.Kind.LOST, "No data was received from " + remoteAddress + " for " + timeout.toMillis() + " ms.");
         } else if (opened.writer.stuckNanos() > timeout.toNanos()) {
             end(
                     CloseReason.Kind.LOST,
@@ -221,7 +220,7 @@ final class TcpConnection implements Connection {
         }
     }
 
-    /** The network, or the other end, broke it. */
+    /** Ends the connection because the network or the peer broke it. */
     void lost(IOException e) {
         String detail = e instanceof EOFException
                 ? remoteAddress + ": " + e.getMessage()
@@ -229,12 +228,12 @@ final class TcpConnection implements Connection {
         end(CloseReason.Kind.LOST, detail);
     }
 
-    /** Ends it at once. Any thread; may be repeated. */
+    /** Ends the connection immediately. Thread-safe and idempotent. */
     void end(CloseReason.Kind kind, String detail) {
         end(new CloseReason(kind, detail));
     }
 
-    /** Ends it at once. Any thread; may be repeated. */
+    /** Ends the connection immediately. Thread-safe and idempotent. */
     void end(CloseReason why) {
         Socket attached;
         lock.lock();
@@ -275,7 +274,7 @@ final class TcpConnection implements Connection {
     private CloseReason reason() {
         lock.lock();
         try {
-            return reason == null ? new CloseReason(CloseReason.Kind.LOST, "It has not ended.") : reason;
+            return reason == null ? new CloseReason(CloseReason.Kind.LOST, "The connection has not ended.") : reason;
         } finally {
             lock.unlock();
         }
@@ -298,8 +297,8 @@ final class TcpConnection implements Connection {
             return false;
         }
         if (bytes - FrameCodec.LENGTH_BYTES > opened.maxFrameBytes) {
-            throw new IllegalArgumentException("A packet of " + bytes + " bytes is longer than a frame to "
-                    + remoteAddress + " may be: " + opened.maxFrameBytes + ". Send it in parts.");
+            throw new IllegalArgumentException("A packet of " + bytes + " bytes exceeds the frame size limit for "
+                    + remoteAddress + ", which is " + opened.maxFrameBytes + ". Send it in parts.");
         }
         boolean isQueued = queue.offer(group, packet, bytes);
         if (isQueued) {
@@ -344,7 +343,7 @@ final class TcpConnection implements Connection {
             }
             if (wasOpen) {
                 state = State.CLOSING;
-                reason = new CloseReason(CloseReason.Kind.CLOSED_HERE, "The connection was closed here.");
+                reason = new CloseReason(CloseReason.Kind.CLOSED_HERE, "The connection was closed locally.");
             }
         } finally {
             lock.unlock();
@@ -358,7 +357,7 @@ final class TcpConnection implements Connection {
     }
 
     void endClosedHere() {
-        end(CloseReason.Kind.CLOSED_HERE, "The connection was closed here.");
+        end(CloseReason.Kind.CLOSED_HERE, "The connection was closed locally.");
     }
 
     @Override

@@ -13,13 +13,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts connections on one address, and keeps those that were welcomed. One thread runs {@link #run}. */
+/** Accepts connections on one address and tracks the admitted ones. One thread runs {@link #run}. */
 final class TcpListener implements Transport.Listening {
     private static final Logger LOG = LoggerFactory.getLogger(TcpListener.class);
     private static final long MIN_PAUSE_MS = 10;
     private static final long MAX_PAUSE_MS = 1_000;
 
-    /** How many connections of members there may be where clients have taken all that there may be otherwise. */
+    /** Extra connections reserved for members, beyond the limit that clients can exhaust. */
     private static final int MEMBERS_ROOM = 64;
 
     private final Engine engine;
@@ -30,7 +30,7 @@ final class TcpListener implements Transport.Listening {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Those that are greeted and those that are open. Guarded by the lock. */
+    /** The admitted connections, in the handshake or open. Guarded by the lock. */
     private final Set<TcpConnection> connections = new LinkedHashSet<>();
 
     TcpListener(Engine engine, ServerSocket server, Transport.Acceptor acceptor) {
@@ -40,7 +40,7 @@ final class TcpListener implements Transport.Listening {
         this.slots = new GreetingSlots(engine.options().maxGreeting());
     }
 
-    /** Accepts until it is closed. No error ends it: a pause, growing while they go on, keeps it from spinning. */
+    /** Accepts connections until closed. Errors do not end the loop; a growing back-off keeps it from spinning. */
     void run() {
         try {
             acceptAll();
@@ -55,7 +55,7 @@ final class TcpListener implements Transport.Listening {
             try {
                 accept(server.accept());
                 pauseMs = MIN_PAUSE_MS;
-            } catch (IOException | RuntimeException | Error e) { // Error: no memory for one more thread
+            } catch (IOException | RuntimeException | Error e) { // Error: out of memory for another thread
                 if (isClosed()) {
                     return;
                 }
@@ -63,7 +63,7 @@ final class TcpListener implements Transport.Listening {
                         .info(
                                 QuietLog.Topic.ACCEPT,
                                 "A connection to port " + port() + " could not be accepted: " + e
-                                        + ". Are too many files open?");
+                                        + ". Check the limit on open files.");
                 pause(pauseMs);
                 pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
             }
@@ -75,8 +75,8 @@ final class TcpListener implements Transport.Listening {
         try {
             Sockets.tune(socket);
             incoming = new IncomingConnection(engine, this, acceptor, socket);
-        } catch (IOException e) { // it has gone away again, which is no reason to pause
-            LOG.debug("A connection to port {} was gone when it was accepted.", port(), e);
+        } catch (IOException e) { // the peer has already disconnected, which is no reason to back off
+            LOG.debug("A connection to port {} was already closed when it was accepted.", port(), e);
             socket.close();
             return;
         }
@@ -99,14 +99,14 @@ final class TcpListener implements Transport.Listening {
                 return;
             }
         } catch (InterruptedException e) {
-            // Nobody but the owner of the thread factory could have done it, and only close() ends this thread.
-            LOG.debug("The accepting thread was interrupted; it goes on.", e);
+            // Only the thread factory's owner can have interrupted it, and only close() ends this thread.
+            LOG.debug("The accept thread was interrupted and keeps running.", e);
         }
     }
 
     /**
-     * Whether there is room for one more connection. If so it has it, until it {@link #left}. Clients can't take all of it
-     * from members.
+     * Reserves capacity for a connection until {@link #left} is called, or returns false at the limit. Members have
+     * extra capacity that clients cannot use.
      */
     boolean admit(TcpConnection connection, boolean isMember) {
         int most = engine.options().maxConnections() + (isMember ? MEMBERS_ROOM : 0);
@@ -155,7 +155,7 @@ final class TcpListener implements Transport.Listening {
         }
     }
 
-    /** Whether it is closed and has no connection left. */
+    /** Returns whether the listener is closed and has no connections left. */
     boolean isDone() {
         return isClosed() && connections().isEmpty();
     }
@@ -182,7 +182,7 @@ final class TcpListener implements Transport.Listening {
         awaitEnd();
     }
 
-    /** The port is free again only when the thread that accepted has returned from the system. */
+    /** Waits for the accept thread: the port is free only once that thread has returned from its system call. */
     private void awaitEnd() {
         try {
             if (!ended.await(MAX_PAUSE_MS, TimeUnit.MILLISECONDS)) {

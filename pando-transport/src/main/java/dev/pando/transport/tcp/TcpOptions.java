@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
-/** How the transport over TCP behaves. Immutable; every default is right for a LAN. */
+/** Immutable settings of the TCP transport. The defaults suit a LAN. */
 public final class TcpOptions {
     private final Builder values;
 
@@ -14,27 +14,27 @@ public final class TcpOptions {
         this.values = values;
     }
 
-    /** All defaults. */
+    /** Returns the default options. */
     public static TcpOptions defaults() {
         return builder().build();
     }
 
-    /** Begins with all defaults. */
+    /** Returns a builder with the default values. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that begins with these options. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         return values.copy();
     }
 
-    /** Makes all threads of the transport, which then names them. Default: daemon threads. */
+    /** The factory for all of the transport's threads, which the transport then names. Default: daemon threads. */
     public ThreadFactory threadFactory() {
         return values.threadFactory;
     }
 
-    /** The largest payload of an entry; bounds the frames that are taken. Default: 1 MiB. */
+    /** The maximum payload size of an entry, which limits the size of received frames. Default: 1 MiB. */
     public int maxEntryBytes() {
         return values.maxEntryBytes;
     }
@@ -44,55 +44,55 @@ public final class TcpOptions {
         return values.connectTimeout;
     }
 
-    /** How long the other end has for its part of the handshake. Default: 10 s. */
+    /** The timeout for the peer's part of the handshake. Default: 10 s. */
     public Duration greetingTimeout() {
         return values.greetingTimeout;
     }
 
     /**
-     * How many connections that have not greeted yet may be there, for each address listened on. When one more comes,
-     * the oldest of them is closed, so that silent strangers can't keep members out. Default: 64.
+     * The maximum number of connections in the handshake, per listen address. A further connection evicts one of them,
+     * so that idle unauthenticated connections cannot lock members out. Default: 64.
      */
     public int maxGreeting() {
         return values.maxGreeting;
     }
 
-    /** How many connections may have been accepted at once, for each address listened on. Default: 1,000. */
+    /** The maximum number of accepted connections, per listen address. Default: 1,000. */
     public int maxConnections() {
         return values.maxConnections;
     }
 
-    /** How much may be queued to be sent on a connection, by the length of frames. Default: 64 MiB. */
+    /** The maximum frame bytes queued for sending on one connection. Default: 64 MiB. */
     public long sendQueueBytes() {
         return values.sendQueueBytes;
     }
 
-    /** After how long without anything sent a keepalive is. Default: 2 s. */
+    /** The idle time after which a keepalive is sent. Default: 2 s. */
     public Duration keepaliveInterval() {
         return values.keepaliveInterval;
     }
 
-    /** After how long in which the other end sent nothing, or read nothing, the connection is lost. Default: 10 s. */
+    /** How long a peer may send nothing, or read nothing, before the connection counts as lost. Default: 10 s. */
     public Duration peerTimeout() {
         return values.peerTimeout;
     }
 
-    /** How long a connection that is closed here may still take to send what is queued. Default: 1 s. */
+    /** How long a locally closed connection may take to send its queued packets. Default: 1 s. */
     public Duration closeTimeout() {
         return values.closeTimeout;
     }
 
-    /** Null for connections without TLS, which is the default. */
+    /** The TLS settings, or null for plaintext, which is the default. */
     public @Nullable TlsOptions tls() {
         return values.tls;
     }
 
-    /** Where others dial this end, a name that its certificate must be for; null for one that only dials. */
+    /** The host name that peers connect to, which this side's certificate must be valid for; null for a client. */
     public @Nullable String ownHost() {
         return values.ownHost;
     }
 
-    /** Collects options. Not thread-safe. */
+    /** Builds {@link TcpOptions}. Not thread-safe. */
     public static final class Builder {
         private ThreadFactory threadFactory = Builder::daemon;
         private int maxEntryBytes = 1 << 20;
@@ -142,7 +142,7 @@ public final class TcpOptions {
         public Builder maxEntryBytes(int bytes) {
             require(
                     bytes >= 1 && bytes <= LogEntry.MAX_PAYLOAD_BYTES,
-                    "maxEntryBytes is 1 to " + LogEntry.MAX_PAYLOAD_BYTES + ", not " + bytes + ".");
+                    "maxEntryBytes must be 1 to " + LogEntry.MAX_PAYLOAD_BYTES + ", not " + bytes + ".");
             this.maxEntryBytes = bytes;
             return this;
         }
@@ -161,21 +161,21 @@ public final class TcpOptions {
 
         /** See {@link TcpOptions#maxGreeting}. */
         public Builder maxGreeting(int connections) {
-            require(connections >= 1, "maxGreeting is at least 1, not " + connections + ".");
+            require(connections >= 1, "maxGreeting must be at least 1, not " + connections + ".");
             this.maxGreeting = connections;
             return this;
         }
 
         /** See {@link TcpOptions#maxConnections}. */
         public Builder maxConnections(int connections) {
-            require(connections >= 1, "maxConnections is at least 1, not " + connections + ".");
+            require(connections >= 1, "maxConnections must be at least 1, not " + connections + ".");
             this.maxConnections = connections;
             return this;
         }
 
         /** See {@link TcpOptions#sendQueueBytes}. */
         public Builder sendQueueBytes(long bytes) {
-            require(bytes >= 1, "sendQueueBytes is at least 1, not " + bytes + ".");
+            require(bytes >= 1, "sendQueueBytes must be at least 1, not " + bytes + ".");
             this.sendQueueBytes = bytes;
             return this;
         }
@@ -210,18 +210,18 @@ public final class TcpOptions {
             return this;
         }
 
-        /** @throws IllegalArgumentException if options don't go together; says which */
+        /** @throws IllegalArgumentException if the options conflict */
         public TcpOptions build() {
             require(
                     peerTimeout.compareTo(keepaliveInterval.multipliedBy(2)) >= 0,
-                    "peerTimeout (" + peerTimeout.toMillis() + " ms) is at least twice keepaliveInterval ("
+                    "peerTimeout (" + peerTimeout.toMillis() + " ms) must be at least twice keepaliveInterval ("
                             + keepaliveInterval.toMillis() + " ms).");
             return new TcpOptions(copy());
         }
 
         private static Duration time(String name, Duration value) {
             boolean fits = value.toMillis() >= 1 && value.compareTo(Duration.ofDays(1)) <= 0;
-            require(fits, name + " is 1 ms to 1 day, not " + value + ".");
+            require(fits, name + " must be 1 ms to 1 day, not " + value + ".");
             return value;
         }
 

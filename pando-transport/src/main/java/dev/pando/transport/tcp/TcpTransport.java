@@ -16,28 +16,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The transport over TCP, on the JDK's own blocking sockets. A connection has a reader and a writer thread, an address
- * listened on has one that accepts, and the transport has one for deadlines, {@code pando-watch}.
+ * The TCP transport, built on JDK sockets. Each connection has a reader and a writer thread, each listen address has an
+ * accept thread, and the transport has one timer thread, {@code pando-watch}.
  *
- * <p>An end that has sent nothing for {@link TcpOptions#keepaliveInterval} sends a keepalive, and one that hears
- * nothing for {@link TcpOptions#peerTimeout} closes the connection: a peer that is gone without a word, or cut off, is
- * noticed in seconds, and after a partition nobody waits for TCP's own retries, which may come minutes apart.
+ * <p>A side that has sent nothing for {@link TcpOptions#keepaliveInterval} sends a keepalive, and one that receives
+ * nothing for {@link TcpOptions#peerTimeout} closes the connection. A crashed or partitioned peer is thus detected in
+ * seconds, and recovery from a partition does not wait for TCP retransmissions, which can be minutes apart.
  */
 public final class TcpTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
 
-    /** What threads get to end after their sockets were closed. */
+    /** How long to wait for threads to end after their sockets are closed. */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(1);
 
     private final Engine engine;
     private final ReentrantLock lock = new ReentrantLock();
 
-    // Below: guarded by the lock.
+    // The fields below are guarded by the lock.
     private final Set<TcpConnection> outgoing = new LinkedHashSet<>();
     private final Set<TcpListener> listeners = new LinkedHashSet<>();
     private boolean closed;
 
-    /** @throws IllegalArgumentException if the files for TLS can't be used; says which, why, and what to do */
+    /** @throws IllegalArgumentException if the TLS files are unusable; the message names the file and the remedy */
     public TcpTransport(TcpOptions options) {
         this(options, new Sockets());
     }
@@ -59,7 +59,7 @@ public final class TcpTransport implements Transport {
             engine.threads().start("pando-accept " + server.getLocalPort(), listener::run);
             listeners.removeIf(TcpListener::isDone);
             listeners.add(listener);
-        } catch (Error e) { // no thread to be had
+        } catch (Error e) { // no thread could be started
             server.close();
             throw e;
         } finally {
@@ -84,7 +84,7 @@ public final class TcpTransport implements Transport {
         }
         try {
             engine.threads().start("pando-read " + address, () -> run(connecting));
-        } catch (Error e) { // no thread to be had; the watch has one
+        } catch (Error e) { // no thread could be started, so the timer thread notifies the handler
             connection.failed(e);
             forget(connection);
             engine.watch().after(Duration.ZERO, () -> connection.tellClosed(handler));
@@ -115,9 +115,9 @@ public final class TcpTransport implements Transport {
     }
 
     /**
-     * Closes everything and waits until all threads have ended, but not for longer than {@link
-     * TcpOptions#closeTimeout} and a second: a handler that does not return may hold a thread longer. May be called by
-     * a handler, whose own thread is not waited for.
+     * Closes everything and waits for all threads to end, for at most {@link TcpOptions#closeTimeout} plus one second.
+     * A handler that does not return may keep its thread longer. A handler may call this; its own thread is not
+     * awaited.
      */
     @Override
     public void close() {
@@ -134,7 +134,7 @@ public final class TcpTransport implements Transport {
         closingListeners.forEach(TcpListener::close);
         closingConnections.forEach(TcpConnection::close);
         boolean haveEnded = engine.threads().awaitEnd(engine.options().closeTimeout());
-        // In any case: the calling thread may be that of a connection, which nobody would end any more.
+        // Always force the close: the caller may be a connection's own thread, which nothing else would end.
         closingListeners.forEach(TcpListener::end);
         closingConnections.forEach(TcpConnection::endClosedHere);
         if (!haveEnded && !engine.threads().awaitEnd(END_TIMEOUT)) {

@@ -5,17 +5,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 
-/** Makes threads, and can wait for their end. */
+/** Creates threads and waits for them to end. */
 final class Threads {
     private final ThreadFactory factory;
-    /** All that have not ended; those that have are left out now and then. */
+    /** All live threads. Terminated ones are pruned whenever a thread is created. */
     private final Set<Thread> made = ConcurrentHashMap.newKeySet();
 
     Threads(ThreadFactory factory) {
         this.factory = factory;
     }
 
-    /** @throws OutOfMemoryError if the machine has no thread left, as {@link Thread#start} does */
+    /** @throws OutOfMemoryError if the system cannot create another thread, as with {@link Thread#start} */
     void start(String name, Runnable task) {
         Thread thread = make(name, task);
         try {
@@ -26,11 +26,11 @@ final class Threads {
         }
     }
 
-    /** A thread that somebody else starts. */
+    /** Creates a thread for the caller to start. */
     Thread make(String name, Runnable task) {
         Thread thread = factory.newThread(task);
         if (thread == null) { // which the interface allows
-            throw new IllegalStateException("The thread factory of the options made no thread for " + name + ".");
+            throw new IllegalStateException("The configured thread factory returned null for " + name + ".");
         }
         thread.setName(name);
         made.removeIf(t -> t.getState() == Thread.State.TERMINATED);
@@ -39,9 +39,9 @@ final class Threads {
     }
 
     /**
-     * Waits until all threads have ended, except the one that asks.
+     * Waits for all threads except the calling one to end.
      *
-     * @return whether they have; an interrupt ends the wait, and stays set
+     * @return whether they ended; an interrupt ends the wait and leaves the interrupt flag set
      */
     boolean awaitEnd(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();

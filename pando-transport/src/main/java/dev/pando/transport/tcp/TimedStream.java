@@ -5,20 +5,20 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows for how long a write has been waiting for the other end to read. Large writes go out in pieces, so that a slow
- * reader is not taken for one that reads nothing.
+ * An output stream that tracks how long a write has been blocked. Large writes are split into chunks, so that a slow
+ * reader is not mistaken for one that has stopped reading.
  */
 final class TimedStream extends OutputStream {
-    /** What the JDK hands to the system at once, too. */
+    /** The chunk size, which is also what the JDK passes to one system call. */
     private static final int PIECE_BYTES = 128 << 10;
 
     private final OutputStream stream;
 
-    /** The same; null if what is written to it may always wait. */
+    /** The same stream if it supports non-blocking writes, otherwise null. */
     private final @Nullable WaitlessOutput waitless;
 
     private volatile boolean writing;
-    /** When the last write began, or ended where none is under way. */
+    /** When the current write began or, if none is in progress, when the last one ended. */
     private volatile long sinceNanos = System.nanoTime();
 
     TimedStream(OutputStream stream) {
@@ -30,7 +30,7 @@ final class TimedStream extends OutputStream {
         return waitless != null;
     }
 
-    /** Writes what can be written without waiting, and gives how much that was; nothing where it can't. */
+    /** Writes without blocking and returns the bytes written; 0 if the stream does not support that. */
     int writeNow(byte[] bytes, int offset, int length) throws IOException {
         if (waitless == null) {
             return 0;
@@ -40,12 +40,12 @@ final class TimedStream extends OutputStream {
         return written;
     }
 
-    /** Whether something was taken by {@link #writeNow} that {@link #flush} has yet to write. */
+    /** Returns whether bytes accepted by {@link #writeNow} are still buffered for {@link #flush}. */
     boolean holdsBack() {
         return waitless != null && waitless.holdsBack();
     }
 
-    /** Writes what is held back; waits as long as that takes. */
+    /** Writes the buffered bytes, blocking as long as necessary. */
     @Override
     public void flush() throws IOException {
         if (holdsBack()) {
@@ -57,12 +57,12 @@ final class TimedStream extends OutputStream {
         }
     }
 
-    /** For how long a write has been under way; 0 where none is. */
+    /** Returns how long the current write has taken, or 0 if none is in progress. */
     long writingNanos() {
         return writing ? System.nanoTime() - sinceNanos : 0; // in this order: the time is set before the flag
     }
 
-    /** For how long nothing has been written; 0 while a write is under way. */
+    /** Returns the time since the last write, or 0 while one is in progress. */
     long idleNanos() {
         return writing ? 0 : System.nanoTime() - sinceNanos;
     }

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the connections of a transport speak TLS, and ends those whose other end is trusted no longer when the files have
- * changed. Any thread.
+ * Adds TLS to a transport's connections. When the TLS files change, it closes connections whose peer is no longer
+ * trusted. Thread-safe.
  */
 final class TlsLayer {
     private static final Logger LOG = LoggerFactory.getLogger(TlsLayer.class);
@@ -31,7 +31,7 @@ final class TlsLayer {
     private final Threads threads;
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
-    /** Those that have shaken hands and not {@link #left}. */
+    /** The connections that completed the TLS handshake and have not {@link #left}. */
     private final Map<TcpConnection, TlsPeer> peers = new ConcurrentHashMap<>();
 
     TlsLayer(CredentialFiles files, Threads threads, Watch watch) {
@@ -45,9 +45,9 @@ final class TlsLayer {
     }
 
     /**
-     * Shakes hands with whom this end has dialled.
+     * Performs the TLS handshake as the client.
      *
-     * @throws IOException if it can't be trusted, or does not trust this end, or speaks no TLS
+     * @throws IOException if either side does not trust the other, or the peer does not use TLS
      */
     TlsStreams dial(TcpConnection connection, Address target, InputStream in, OutputStream out) throws IOException {
         check();
@@ -56,7 +56,7 @@ final class TlsLayer {
         return shakeHands(connection, credentials, credentials.dial(host, target.port()), in, out);
     }
 
-    /** Shakes hands with who has dialled this end; errors as {@link #dial}. */
+    /** Performs the TLS handshake as the server. Fails like {@link #dial}. */
     TlsStreams accept(TcpConnection connection, InputStream in, OutputStream out) throws IOException {
         check();
         Credentials credentials = files.current();
@@ -70,7 +70,7 @@ final class TlsLayer {
         streams.handshake();
         TlsPeer peer = streams.peer();
         peers.put(
-                connection, peer); // first, so that either this thread sees new files or whoever has read them sees it
+                connection, peer); // register first: either this thread sees new files, or their loader sees this peer
         Credentials now = files.current();
         if (!now.equals(used) && !now.trusts(peer)) {
             endDistrusted(connection, peer);
@@ -78,7 +78,7 @@ final class TlsLayer {
         return streams;
     }
 
-    /** Whether who has dialled this end may be what its hello says; null if it may. */
+    /** Returns a rejection if the peer's certificate does not permit the identity in its hello, otherwise null. */
     Verdict.@Nullable Refusal refuse(TcpConnection connection, Hello hello) {
         TlsPeer peer = peer(connection);
         if (!hello.isOfMember()) {
@@ -87,7 +87,8 @@ final class TlsLayer {
         if (!peer.isMember(options().memberMark())) {
             return new Verdict.Refusal(
                     Verdict.Code.CERTIFICATE,
-                    "Your certificate, for " + peer.names() + ", is a client's: a member's has the alternative name "
+                    "Your certificate, for " + peer.names() + ", is a client certificate: a member certificate must have the subject alternative "
+                            + "name "
                             + options().memberMark() + ".");
         }
         MemberId sender = hello.sender();
@@ -95,10 +96,10 @@ final class TlsLayer {
                 ? null
                 : new Verdict.Refusal(
                         Verdict.Code.CERTIFICATE,
-                        "Your certificate, for " + peer.names() + ", is another member's than " + sender + ".");
+                        "Your certificate, for " + peer.names() + ", belongs to a member other than " + sender + ".");
     }
 
-    /** Whether who was dialled may be the member that it says it is. */
+    /** Returns whether the server's certificate permits the member id that it claims. */
     boolean isMember(TcpConnection connection, MemberId member) {
         return peer(connection).mayBe(member);
     }
@@ -107,7 +108,7 @@ final class TlsLayer {
         TlsPeer peer = peers.get(connection);
         if (peer == null) {
             throw new IllegalStateException(
-                    "The connection to " + connection.remoteAddress() + " has not shaken hands.");
+                    "The connection to " + connection.remoteAddress() + " has not completed the TLS handshake.");
         }
         return peer;
     }
@@ -116,14 +117,14 @@ final class TlsLayer {
         peers.remove(connection);
     }
 
-    /** Looks at the files. Reads them, and so may block. */
+    /** Reloads the TLS files if they changed. May block. */
     void check() {
         if (files.refresh()) {
             recheckPeers();
         }
     }
 
-    /** The watch must not block. */
+    /** Checks the files on a separate thread, because the timer thread must not block. */
     private void checkAside() {
         if (isChecking.getAndSet(true)) {
             return;
@@ -138,9 +139,9 @@ final class TlsLayer {
                     isChecking.set(false);
                 }
             });
-        } catch (RuntimeException | Error e) { // no thread to be had; next time, perhaps
+        } catch (RuntimeException | Error e) { // no thread could be started; the next interval retries
             isChecking.set(false);
-            LOG.warn("The TLS files could not be looked at.", e);
+            LOG.warn("Could not check the TLS files for changes.", e);
         }
     }
 
@@ -155,12 +156,12 @@ final class TlsLayer {
 
     private static void endDistrusted(TcpConnection connection, TlsPeer peer) {
         LOG.info(
-                "The connection to {} is closed: since the TLS files have changed, its certificate for {} is trusted no"
-                        + " longer.",
+                "Closing the connection to {}: the TLS files changed, and its certificate for {} is no "
+                        + "longer trusted.",
                 connection.remoteAddress(),
                 peer.names());
         connection.end(
                 CloseReason.Kind.LOST,
-                "The certificate that " + connection.remoteAddress() + " had shown is trusted no longer.");
+                "The certificate of " + connection.remoteAddress() + " is no longer trusted.");
     }
 }

@@ -16,14 +16,13 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * TLS over the two directions of a connection: an engine between streams, so that what is little can be written without
- * waiting, as without TLS ({@link WaitlessOutput}), which an {@code SSLSocket} can't. What is written together goes out
- * together, in records of 16 KiB at most.
+ * TLS streams built on an {@code SSLEngine}. Unlike an {@code SSLSocket}, they support non-blocking writes of small
+ * batches ({@link WaitlessOutput}). Data written together is sent together, in records of at most 16 KiB.
  *
- * <p>One thread shakes hands, before anything else is done. Then one reads, and one at a time writes.
+ * <p>One thread performs the handshake first. After that one thread reads, and one thread at a time writes.
  */
 final class TlsStreams {
-    /** A JDK's records fit several times: fewer reads. */
+    /** The receive buffer holds several TLS records, to save reads. */
     private static final int RECEIVED_BYTES = 64 << 10;
 
     /** How many full records go out with one write. */
@@ -34,7 +33,7 @@ final class TlsStreams {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final SSLEngine engine;
-    /** The longest that there may be; the engine says more once it knows the other end. */
+    /** The maximum record size, which the engine may raise during the handshake. */
     private int recordBytes;
 
     private final Input input = new Input();
@@ -43,12 +42,13 @@ final class TlsStreams {
     private InputStream rawInput;
     private OutputStream rawOutput;
 
-    /** The other end does not speak TLS. */
+    /** Thrown when the peer does not use TLS. */
     static final class PlainTextException extends IOException {
         private static final long serialVersionUID = 1L;
 
         PlainTextException() {
-            super("The other end speaks plain text, and this one TLS: give both of them certificates, or neither");
+            super("The peer uses plaintext, but this side uses TLS: configure certificates on both sides or on "
+                    + "neither");
         }
     }
 
@@ -59,7 +59,7 @@ final class TlsStreams {
         this.recordBytes = engine.getSession().getPacketBufferSize();
     }
 
-    /** Goes on over other streams of the same connection. */
+    /** Switches to other raw streams of the same connection. */
     void goOn(InputStream rawInput, OutputStream rawOutput) {
         this.rawInput = rawInput;
         this.rawOutput = rawOutput;
@@ -74,16 +74,16 @@ final class TlsStreams {
     }
 
     /**
-     * Comes to terms with the other end.
+     * Performs the TLS handshake.
      *
-     * @throws SSLException if one of both does not trust the other; the other end was told
-     * @throws PlainTextException if the other end does not speak TLS
+     * @throws SSLException if either side does not trust the other; the peer has been sent an alert
+     * @throws PlainTextException if the peer does not use TLS
      */
     void handshake() throws IOException {
         try {
             engine.beginHandshake();
             while (handshakeStep()) {
-                // one after the other
+                // each call performs one step
             }
             recordBytes = engine.getSession().getPacketBufferSize();
         } catch (SSLException e) {
@@ -100,7 +100,7 @@ final class TlsStreams {
             case NEED_WRAP -> output.flight();
             case NEED_UNWRAP, NEED_UNWRAP_AGAIN -> {
                 if (!input.advance()) {
-                    throw new EOFException("It closed the connection in the TLS handshake: does it speak TLS?");
+                    throw new EOFException("The peer closed the connection during the TLS handshake: does it have TLS enabled?");
                 }
             }
             default -> {
@@ -110,7 +110,7 @@ final class TlsStreams {
         return true;
     }
 
-    /** The engine has an alert for the other end. */
+    /** Sends the engine's pending alert to the peer. */
     private void sayWhy(SSLException trouble) {
         try {
             if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
@@ -121,13 +121,13 @@ final class TlsStreams {
         }
     }
 
-    /** Says that nothing more comes from here. */
+    /** Sends the TLS close notification. */
     void finish() throws IOException {
         engine.closeOutbound();
         output.flight();
     }
 
-    /** Who is at the other end. After the handshake. */
+    /** Returns the peer's identity. Valid after the handshake. */
     TlsPeer peer() throws SSLPeerUnverifiedException {
         X509Certificate[] chain = Arrays.stream(engine.getSession().getPeerCertificates())
                 .map(X509Certificate.class::cast)
@@ -137,9 +137,9 @@ final class TlsStreams {
 
     private final class Input extends InputStream {
         private final byte[] array = new byte[RECEIVED_BYTES];
-        /** What was received and not yet decrypted. */
+        /** Bytes received but not yet decrypted. */
         private final ByteBuffer received = ByteBuffer.wrap(array).limit(0);
-        /** What was decrypted and did not fit where it was wanted. */
+        /** Decrypted bytes that did not fit in the caller's buffer. */
         private ByteBuffer left = NOTHING;
 
         private boolean hasBegun;
@@ -150,7 +150,7 @@ final class TlsStreams {
             return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
-        /** Waits for the first bytes, and takes what else there is without waiting. */
+        /** Blocks for the first bytes, then reads whatever else is available without blocking. */
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
             if (length == 0) {
@@ -203,9 +203,10 @@ final class TlsStreams {
         }
 
         /**
-         * Decrypts a record, if all of it is there. The engine asks for room for one before it looks at that.
+         * Decrypts a complete record into a spare buffer. The engine demands space for a record before it checks
+         * whether the record is complete.
          *
-         * @return false if the other end has closed
+         * @return false if the peer has closed the connection
          */
         private boolean decryptAside() throws IOException {
             int needed = engine.getSession().getApplicationBufferSize();
@@ -214,22 +215,22 @@ final class TlsStreams {
             left = buffer.flip();
             if (status == SSLEngineResult.Status.BUFFER_OVERFLOW
                     && engine.getSession().getApplicationBufferSize() <= needed) {
-                throw new SSLException("a record is larger than the engine said");
+                throw new SSLException("a TLS record is larger than the size that the SSLEngine reported");
             }
             return status != SSLEngineResult.Status.BUFFER_UNDERFLOW || receive();
         }
 
         /**
-         * Gives the engine what it needs of the handshake.
+         * Feeds handshake data to the engine.
          *
-         * @return false if the other end has closed
+         * @return false if the peer has closed the connection
          */
         boolean advance() throws IOException {
             SSLEngineResult.Status status = engine.unwrap(received, NOTHING).getStatus();
             return switch (status) {
                 case OK -> true;
                 case BUFFER_UNDERFLOW -> receive();
-                case BUFFER_OVERFLOW -> throw new SSLException("data came before the handshake was done");
+                case BUFFER_OVERFLOW -> throw new SSLException("application data arrived before the handshake was complete");
                 case CLOSED -> false;
             };
         }
@@ -251,12 +252,12 @@ final class TlsStreams {
 
     private final class Output extends WaitlessOutput {
         private byte[] array = new byte[recordBytes];
-        /** What is encrypted and not yet written is from here … */
+        /** The start of the encrypted bytes that are not yet written. */
         private int begin;
-        /** … to here. */
+        /** The end of the encrypted bytes that are not yet written. */
         private int end;
 
-        /** Sends what the engine has to say by itself. */
+        /** Sends the engine's own messages: handshake data and alerts. */
         void flight() throws IOException {
             encrypt(NOTHING);
             drain();
@@ -293,7 +294,7 @@ final class TlsStreams {
             drain();
         }
 
-        /** As much as goes out with one write. Nothing may be left of what was encrypted before. */
+        /** Encrypts as much as one write sends. All earlier encrypted bytes must have been written. */
         private void encryptAll(ByteBuffer plain) throws SSLException {
             int records = Math.min(MAX_RECORDS, 1 + plain.remaining() / (16 << 10));
             if (array.length < records * recordBytes) {
@@ -311,14 +312,14 @@ final class TlsStreams {
             if (result.getStatus() == SSLEngineResult.Status.BUFFER_OVERFLOW) {
                 int needed = end + engine.getSession().getPacketBufferSize();
                 if (array.length >= needed) {
-                    throw new SSLException("a record is larger than the engine said");
+                    throw new SSLException("a TLS record is larger than the size that the SSLEngine reported");
                 }
                 array = Arrays.copyOf(array, needed);
                 encrypt(plain);
                 return;
             }
             if (result.getStatus() == SSLEngineResult.Status.CLOSED && plain.hasRemaining()) {
-                throw new SSLException("TLS was closed");
+                throw new SSLException("the TLS session is closed");
             }
             if (result.getHandshakeStatus() == HandshakeStatus.NEED_TASK) {
                 TlsTasks.run(engine);

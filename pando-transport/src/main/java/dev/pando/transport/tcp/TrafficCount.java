@@ -3,7 +3,7 @@ package dev.pando.transport.tcp;
 import dev.pando.transport.Transport;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what all connections of a transport carry. Any thread. */
+/** Counts the connections and bytes of a transport. Thread-safe. */
 final class TrafficCount {
     private final LongAdder connections = new LongAdder();
     private final LongAdder sentBytes = new LongAdder();

@@ -3,16 +3,18 @@ package dev.pando.transport.tcp;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A stream to which can also be written without waiting. */
+/** An output stream that also supports non-blocking writes. */
 abstract class WaitlessOutput extends OutputStream {
     /**
-     * Writes what can be written without waiting.
+     * Writes as much as possible without blocking.
      *
-     * @return how much that was, from the beginning
+     * @return the number of leading bytes accepted
      */
     abstract int writeNow(byte[] bytes, int offset, int length) throws IOException;
 
-    /** Whether something that {@link #writeNow} took is still here; {@link #flush} writes it, and may wait. */
+    /**
+     * Returns whether bytes accepted by {@link #writeNow} are still buffered. {@link #flush} writes them and may block.
+     */
     boolean holdsBack() {
         return false;
     }

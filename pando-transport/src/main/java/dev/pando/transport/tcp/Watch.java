@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The transport's one thread for deadlines. Tasks must be short and must not block. */
+/** The transport's timer thread, which runs timeouts and periodic tasks. Tasks must be short and must not block. */
 final class Watch {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
 
@@ -24,11 +24,11 @@ final class Watch {
 
     /** A deadline or a repeated task. */
     interface Task {
-        /** It won't run (again), though it may be running. */
+        /** Prevents future runs. A run in progress continues. */
         void cancel();
     }
 
-    /** @return a task that was cancelled already if the watch has ended */
+    /** @return the task, which never runs if the timer has been stopped */
     Task after(Duration delay, Runnable task) {
         try {
             return task(executor.schedule(guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS));
@@ -37,7 +37,7 @@ final class Watch {
         }
     }
 
-    /** @return a task that was cancelled already if the watch has ended */
+    /** @return the task, which never runs if the timer has been stopped */
     Task every(Duration interval, Runnable task) {
         try {
             long nanos = interval.toNanos();
@@ -47,11 +47,11 @@ final class Watch {
         }
     }
 
-    /** Ends its thread and waits for that. */
+    /** Stops the timer thread and waits for it to end. */
     void end(Duration timeout) {
         executor.shutdownNow();
         if (!threads.awaitEnd(timeout)) {
-            LOG.warn("A deadline's task did not return.");
+            LOG.warn("A transport timer task was still running at shutdown.");
         }
     }
 
@@ -59,13 +59,13 @@ final class Watch {
         return () -> future.cancel(false);
     }
 
-    /** A repeated task that throws would never run again, without a word. */
+    /** Logs a task's exception, which would otherwise silently stop a periodic task. */
     private static Runnable guarded(Runnable task) {
         return () -> {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("A deadline's task failed.", e);
+                LOG.error("A transport timer task failed.", e);
             }
         };
     }

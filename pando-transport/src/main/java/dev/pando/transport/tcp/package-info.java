@@ -1,4 +1,8 @@
-/** The transport over the JDK's own sockets. */
+/**
+ * The TCP transport, built on JDK sockets.
+ *
+ * <p>This package is internal, although it is exported.
+ */
 @NullMarked
 package dev.pando.transport.tcp;
 

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files, and what they had when they last could be used. Any thread. */
+/** Watches the TLS files and holds the last usable credentials loaded from them. Thread-safe. */
 public final class CredentialFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialFiles.class);
 
-    /** How long before its certificate expires the log says so. */
+    /** How long before the certificate expires a warning is logged. */
     private static final Duration NOTICE = Duration.ofDays(7);
 
     private final TlsOptions options;
@@ -20,20 +20,20 @@ public final class CredentialFiles {
 
     private volatile Credentials current;
 
-    // Below: guarded by the lock.
+    // The fields below are guarded by the lock.
     private PemFiles used;
-    /** What could not be used; null if there is nothing such. */
+    /** The file contents last found unusable, or null. */
     private @Nullable PemFiles rejected;
 
     private String complaint = "";
 
-    /** Whose end was announced. */
+    /** The credentials whose coming expiry was already logged. */
     private @Nullable Credentials expiring;
 
     /**
-     * Reads them.
+     * Loads the files.
      *
-     * @param ownHost where others dial this end, whose certificate has to be right for that; null for a client
+     * @param ownHost the host that peers connect to, which the certificate must be valid for; null for a client
      */
     public CredentialFiles(TlsOptions options, @Nullable String ownHost) throws UnusableFileException {
         this.options = options;
@@ -46,15 +46,15 @@ public final class CredentialFiles {
         return options;
     }
 
-    /** What to use now. */
+    /** Returns the credentials currently in use. */
     public Credentials current() {
         return current;
     }
 
     /**
-     * Takes what is new in them, if it can be used. What can't be is said once, and not looked at again before it changes.
+     * Loads the files if they changed and are usable. Unusable contents are logged once and skipped until they change.
      *
-     * @return whether something has changed for connections
+     * @return whether the credentials changed
      */
     public boolean refresh() {
         lock.lock();
@@ -74,7 +74,7 @@ public final class CredentialFiles {
         }
     }
 
-    /** As {@link #refresh}, and tries what could not be used once more: its time may have come. */
+    /** Like {@link #refresh}, but also retries unusable contents: a certificate may have become valid since. */
     public boolean refreshAnew() {
         lock.lock();
         try {
@@ -87,12 +87,15 @@ public final class CredentialFiles {
         }
     }
 
-    /** Open connections go on when a certificate expires; nobody would notice before they have to be opened anew. */
+    /**
+     * Warns before the certificate expires. Open connections outlive it, so expiry would go unnoticed until a
+     * reconnect.
+     */
     private void announceEnd() {
         Credentials now = current;
         if (!now.equals(expiring) && now.expiresWithin(NOTICE)) {
             expiring = now;
-            LOG.warn("Renew {}: no connection can be opened with it afterwards.", now);
+            LOG.warn("TLS certificate expires soon; new connections will fail unless it is renewed. In use: {}.", now);
         }
     }
 
@@ -109,7 +112,7 @@ public final class CredentialFiles {
     private void complain(UnusableFileException e) {
         if (!e.getMessage().equals(complaint)) {
             complaint = e.getMessage();
-            LOG.warn("New TLS files can't be used, those of before stay in use. {}", complaint);
+            LOG.warn("The new TLS files can't be used; the previous ones stay in use. {}", complaint);
         }
     }
 }

@@ -16,10 +16,10 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the files had at one time: who this end is, and whom it trusts. Immutable; any thread.
+ * One version of the TLS files: this side's certificate and key, and the trusted CAs. Immutable and thread-safe.
  *
- * <p>Each connection has a context of its own, so that no session is ever resumed: one could outlive the authority, or the
- * certificate, that it was begun with.
+ * <p>Each connection gets its own SSL context, so that TLS sessions are never resumed: a resumed session could outlive
+ * the CA or certificate that it began with.
  */
 public final class Credentials {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -41,9 +41,9 @@ public final class Credentials {
     }
 
     /**
-     * Takes what was read, if all of it can be used together.
+     * Creates credentials from the files' contents, if they are valid together.
      *
-     * @param ownHost where others dial this end, whose certificate has to be right for that; null for a client
+     * @param ownHost the host that peers connect to, which the certificate must be valid for; null for a client
      */
     static Credentials of(TlsOptions options, PemFiles files, @Nullable String ownHost) throws UnusableFileException {
         List<X509Certificate> chain = files.certificate().certificates();
@@ -67,37 +67,40 @@ public final class Credentials {
         return credentials;
     }
 
-    /** A member that others could not trust should say so itself, at its start, rather than all of them later. */
+    /**
+     * Runs a handshake against itself, so that a member with an untrusted certificate fails at startup and not later on
+     * its peers.
+     */
     private void rehearse(String ownHost) throws UnusableFileException {
         try {
             Rehearsal.run(dial(ownHost, 0), accept());
         } catch (SSLException e) {
             throw new UnusableFileException(
-                    "Other members would not trust this one at " + ownHost + " with " + options.certificate() + ": "
+                    "Other members would not trust this member at " + ownHost + " with " + options.certificate() + ": "
                             + TlsTroubles.inWords(e) + ".",
                     e);
         }
     }
 
-    /** For a connection to there: whoever answers must be a member, and the one at that host. */
+    /** Returns a client engine that accepts only a member certificate valid for that host. */
     public SSLEngine dial(String host, int port) {
         String expected = options.expectedName() == null ? withoutZone(host) : options.expectedName();
         SSLEngine engine = context().createSSLEngine(expected, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setProtocols(PROTOCOLS);
-        parameters.setEndpointIdentificationAlgorithm("HTTPS"); // or the JDK would take any host's certificate
+        parameters.setEndpointIdentificationAlgorithm("HTTPS"); // enables host name verification
         engine.setSSLParameters(parameters);
         return engine;
     }
 
-    /** An IPv6 address may say which interface it is reached by; its certificate does not. */
+    /** Strips the zone from an IPv6 address, since certificates do not contain it. */
     private static String withoutZone(String host) {
         int zone = host.indexOf('%');
         return zone < 0 ? host : host.substring(0, zone);
     }
 
-    /** For a connection that somebody else opened. */
+    /** Returns a server engine that requires a client certificate. */
     public SSLEngine accept() {
         SSLEngine engine = context().createSSLEngine();
         engine.setUseClientMode(false);
@@ -108,7 +111,7 @@ public final class Credentials {
         return engine;
     }
 
-    /** As {@link #accept}; who shows no certificate is let in as well, and has to say in another way who it is. */
+    /** Like {@link #accept}, but also admits clients without a certificate, which must authenticate another way. */
     public SSLEngine acceptAnybody() {
         SSLEngine engine = accept();
         engine.setWantClientAuth(true);
@@ -121,25 +124,25 @@ public final class Credentials {
             context.init(new KeyManager[] {key}, new TrustManager[] {trust}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This Java has no TLS 1.3: " + e.getMessage(), e);
+            throw new IllegalStateException("This Java runtime does not support TLS 1.3: " + e.getMessage(), e);
         }
     }
 
-    /** Whether the other end of a connection would be trusted if it were opened now. */
+    /** Returns whether these credentials trust the peer of an existing connection. */
     public boolean trusts(TlsPeer peer) {
         return trust.trusts(peer.chain(), peer.wasDialled());
     }
 
-    /** Whether its certificate will not be valid any more by then. */
+    /** Returns whether the certificate expires within the given time. */
     boolean expiresWithin(Duration time) {
         return Instant.now().plus(time).isAfter(certificate.getNotAfter().toInstant());
     }
 
-    /** What is in use, for the log. */
+    /** Describes the credentials for the log. */
     @Override
     public String toString() {
         return "the certificate for " + PeerNames.of(certificate) + ", valid until "
                 + certificate.getNotAfter().toInstant() + ", and " + authorities + " trusted "
-                + (authorities == 1 ? "authority" : "authorities");
+                + (authorities == 1 ? "certificate authority" : "certificate authorities");
     }
 }

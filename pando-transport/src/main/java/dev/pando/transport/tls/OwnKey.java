@@ -11,9 +11,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one certificate that this end has, which it shows whoever the other end would trust: to be refused for what it has says
- * more than to be refused for showing nothing. (A key store would do as much, and take a tenth of a second to encrypt the
- * key for nobody.)
+ * A key manager that always presents this side's only certificate, whichever CAs the peer trusts: a rejected
+ * certificate gives a clearer error than a missing one. A key store would also work, but would spend about 100 ms
+ * encrypting the key needlessly.
  */
 final class OwnKey extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";

@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a certificate says of who has it.
+ * The names in a certificate.
  *
- * @param subject for messages
- * @param alternatives its alternative names, as {@code openssl} writes them: {@code DNS:…}, {@code IP:…}, {@code URI:…}
+ * @param subject the subject, for messages
+ * @param alternatives the subject alternative names in {@code openssl} notation: {@code DNS:…}, {@code IP:…},
+ *     {@code URI:…}
  */
 public record PeerNames(String subject, Set<String> alternatives) {
-    /** Followed by a member's id, it says that the certificate is this member's and no other's. */
+    /** The prefix of a name that binds the certificate to the member whose id follows. */
     private static final String BOUND_TO = "URI:pando:member:";
 
     private static final int DNS = 2;
@@ -49,12 +50,12 @@ public record PeerNames(String subject, Set<String> alternatives) {
         }
     }
 
-    /** Whether it is a member's, rather than a client's. */
+    /** Returns whether this is a member certificate and not a client certificate. */
     boolean isMember(String memberMark) {
         return alternatives.contains(memberMark) || alternatives.stream().anyMatch(name -> name.startsWith(BOUND_TO));
     }
 
-    /** Whether it may be this member's: it names it, or none at all. */
+    /** Returns whether the member may use this certificate: it is bound to that member or to none. */
     public boolean mayBe(MemberId member) {
         return alternatives.contains(BOUND_TO + member)
                 || alternatives.stream().noneMatch(name -> name.startsWith(BOUND_TO));

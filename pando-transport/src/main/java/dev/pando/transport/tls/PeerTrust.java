@@ -16,18 +16,18 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Whom to trust: the JDK's check of certificates, paths and host names, and that only members answer. It adds words to what
- * the JDK refuses, and lets in nobody whom the JDK would not.
+ * A trust manager that adds to the JDK's certificate, path and host name checks the rule that only members may act as
+ * servers. It explains the JDK's rejections and never accepts a certificate that the JDK rejects.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
-    /** How the JDK calls the key exchange of TLS 1.3, which does not depend on the certificate. */
+    /** The JDK's name for the TLS 1.3 key exchange, which does not depend on the certificate. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
 
     private final Path file;
     private final String memberMark;
     private final X509ExtendedTrustManager pkix;
 
-    /** @param file that the authorities are from, for messages */
+    /** @param file the file that the CA certificates came from, for messages */
     PeerTrust(Path file, List<X509Certificate> authorities, String memberMark) throws GeneralSecurityException {
         this.file = file;
         this.memberMark = memberMark;
@@ -39,7 +39,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         try {
             trusted.load(null, null);
         } catch (IOException e) {
-            throw new GeneralSecurityException("Nothing is read, and yet reading failed.", e);
+            throw new GeneralSecurityException("Could not create an empty key store.", e);
         }
         for (int i = 0; i < authorities.size(); i++) {
             trusted.setCertificateEntry("authority-" + i, authorities.get(i));
@@ -51,7 +51,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
                 return extended;
             }
         }
-        throw new GeneralSecurityException("This Java has no check of certificates that knows host names.");
+        throw new GeneralSecurityException("This Java runtime has no trust manager that verifies host names.");
     }
 
     @Override
@@ -74,8 +74,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
         }
         if (!PeerNames.of(chain[0]).isMember(memberMark)) {
             throw new CertificateException(
-                    "its certificate is a client's, which may not answer as a member: a member's has"
-                            + " the alternative name " + memberMark + ", and this one is for "
+                    "the peer presented a client certificate, but a member certificate must have the "
+                            + "subject alternative name " + memberMark + "; this one is for "
                             + PeerNames.of(chain[0]));
         }
     }
@@ -90,8 +90,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     private static CertificateException otherName(X509Certificate[] chain, SSLEngine engine) {
-        return new CertificateException("its certificate is not for " + engine.getPeerHost() + " but for "
-                + PeerNames.of(chain[0]) + "; use a name that it is for, or say which one to expect");
+        return new CertificateException("the peer's certificate is not for " + engine.getPeerHost() + " but for "
+                + PeerNames.of(chain[0]) + "; connect using one of those names, or set the expected name (--tls-name)");
     }
 
     private CertificateException inWords(X509Certificate[] chain, CertificateException e) {
@@ -100,23 +100,23 @@ final class PeerTrust extends X509ExtendedTrustManager {
             first.checkValidity();
         } catch (CertificateExpiredException expired) {
             return new CertificateException(
-                    "its certificate expired on " + first.getNotAfter().toInstant(), e);
+                    "the peer's certificate expired on " + first.getNotAfter().toInstant(), e);
         } catch (CertificateNotYetValidException early) {
             return new CertificateException(
-                    "its certificate is valid only from " + first.getNotBefore().toInstant()
-                            + " on; are the clocks right?",
+                    "the peer's certificate is not valid until " + first.getNotBefore().toInstant()
+                            + "; check the clocks of both hosts",
                     e);
         }
         return new CertificateException(
-                "its certificate, for " + PeerNames.of(first) + " by '" + first.getIssuerX500Principal()
-                        + "', is not by an authority in " + file + ", or not for this use (" + e.getMessage() + ")",
+                "the peer's certificate, for " + PeerNames.of(first) + " and issued by '" + first.getIssuerX500Principal()
+                        + "', is not signed by a certificate authority in " + file + ", or is not valid for this use (" + e.getMessage() + ")",
                 e);
     }
 
     /**
-     * Whether the other end of a connection that is open already would still be trusted.
+     * Returns whether the peer of an open connection is still trusted.
      *
-     * @param wasDialled whether it was this end that connected
+     * @param wasDialled whether this side initiated the connection
      */
     boolean trusts(X509Certificate[] chain, boolean wasDialled) {
         if (wasDialled) {
@@ -130,22 +130,24 @@ final class PeerTrust extends X509ExtendedTrustManager {
         }
     }
 
-    /** Tells strangers nothing. Whoever belongs here has one certificate, and needs no list to choose it by. */
+    /**
+     * Reveals no CAs to unauthenticated peers. A legitimate peer has one certificate and needs no list to choose from.
+     */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return new X509Certificate[0];
     }
 
-    // Without an engine there would be no check of the host's name.
+    // The overloads without an engine reject everything, because they could not verify the host name.
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String exchange) throws CertificateException {
-        throw new CertificateException("nobody is trusted outside of a connection");
+        throw new CertificateException("certificates can only be verified with an SSLEngine");
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String exchange) throws CertificateException {
-        throw new CertificateException("nobody is trusted outside of a connection");
+        throw new CertificateException("certificates can only be verified with an SSLEngine");
     }
 
     @Override

@@ -20,10 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file in the PEM format (RFC 7468): blocks between lines of dashes, with any text around them.
+ * A PEM file (RFC 7468): blocks between BEGIN and END lines, with any text around them.
  *
- * @param path for messages
- * @param content as it was read at once
+ * @param path the file's path, for messages
+ * @param content the file's bytes, from a single read
  */
 record PemFile(Path path, ByteBuffer content) {
     private static final int MAX_BYTES = 1 << 20;
@@ -33,19 +33,19 @@ record PemFile(Path path, ByteBuffer content) {
 
     private static final Set<String> CERTIFICATE = Set.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE");
 
-    /** @param text between the lines of dashes */
+    /** @param text the text between the BEGIN and END lines */
     record Block(String label, String text) {
-        /** What it stands for. */
+        /** Returns the block's decoded bytes. */
         byte[] decoded(Path path) throws UnusableFileException {
             try {
                 return Base64.getMimeDecoder().decode(text.strip());
-            } catch (IllegalArgumentException e) { // whose message has something of what is wrong, which may be a key
+            } catch (IllegalArgumentException e) { // not chained: its message may quote part of a key
                 throw new UnusableFileException(
-                        path + " has a block " + label + " that is not Base64: was it cut off or changed?");
+                        path + " has a " + label + " block that is not valid Base64: check whether the file was truncated or edited.");
             }
         }
 
-        /** Keys' text must not get into a message. */
+        /** Returns only the label, so that key material never appears in a message. */
         @Override
         public String toString() {
             return label;
@@ -56,13 +56,13 @@ record PemFile(Path path, ByteBuffer content) {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
-                throw new UnusableFileException(path + " is larger than 1 MiB: that is no PEM file for TLS.");
+                throw new UnusableFileException(path + " is larger than 1 MiB, which is too large for a TLS PEM file.");
             }
             return new PemFile(path, ByteBuffer.wrap(bytes).asReadOnlyBuffer());
         } catch (NoSuchFileException e) {
             throw new UnusableFileException(path + " does not exist: give the path of a PEM file.", e);
         } catch (AccessDeniedException e) {
-            throw new UnusableFileException(path + " may not be read by this process: see to its permissions.", e);
+            throw new UnusableFileException(path + " is not readable by this process: check its permissions.", e);
         } catch (IOException e) {
             throw new UnusableFileException(path + " can't be read: " + e.getMessage() + ".", e);
         }
@@ -77,7 +77,7 @@ record PemFile(Path path, ByteBuffer content) {
         return blocks;
     }
 
-    /** All certificates in it, at least one, in their order. */
+    /** Returns the file's certificates in order; at least one. */
     List<X509Certificate> certificates() throws UnusableFileException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks()) {
@@ -86,8 +86,8 @@ record PemFile(Path path, ByteBuffer content) {
             }
         }
         if (certificates.isEmpty()) {
-            throw new UnusableFileException(path + " has no certificate in it: it should have a block that begins with"
-                    + " -----BEGIN CERTIFICATE-----, and has " + (blocks().isEmpty() ? "none" : blocks()) + ".");
+            throw new UnusableFileException(path + " contains no certificate: expected a block that begins with -----BEGIN CERTIFICATE-----, but"
+                    + " found " + (blocks().isEmpty() ? "none" : blocks()) + ".");
         }
         return certificates;
     }

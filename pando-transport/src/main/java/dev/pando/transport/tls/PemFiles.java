@@ -2,7 +2,7 @@ package dev.pando.transport.tls;
 
 import dev.pando.transport.TlsOptions;
 
-/** What the three files had when they were read; equal if nothing in them has changed. */
+/** The contents of the three TLS files at one time. Two instances are equal if the files did not change. */
 record PemFiles(PemFile certificate, PemFile key, PemFile authorities) {
 
     static PemFiles read(TlsOptions options) throws UnusableFileException {
@@ -10,7 +10,7 @@ record PemFiles(PemFile certificate, PemFile key, PemFile authorities) {
                 PemFile.read(options.certificate()), PemFile.read(options.key()), PemFile.read(options.authorities()));
     }
 
-    /** There is a key among them. */
+    /** Returns only the paths, because the contents include a private key. */
     @Override
     public String toString() {
         return certificate.path() + ", " + key.path() + " and " + authorities.path();

@@ -14,9 +14,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the private key that belongs to a certificate. The JDK knows PKCS #8 alone ({@code PRIVATE KEY}); what {@code
- * openssl} wrote before, {@code RSA PRIVATE KEY} (PKCS #1, RFC 8017) and {@code EC PRIVATE KEY} (SEC 1, RFC 5915), is put into
- * that here.
+ * Reads the private key of a certificate. The JDK supports only PKCS #8 ({@code PRIVATE KEY}), so the older
+ * {@code openssl} formats {@code RSA PRIVATE KEY} (PKCS #1, RFC 8017) and {@code EC PRIVATE KEY} (SEC 1, RFC 5915) are
+ * converted to it.
  */
 final class PrivateKeys {
     private static final byte[] VERSION_0 = {2, 1, 0};
@@ -26,14 +26,13 @@ final class PrivateKeys {
 
     private PrivateKeys() {}
 
-    /** @param owner of the certificate; the key must be the other half of this one */
+    /** @param owner the certificate's public key, which the private key must match */
     static PrivateKey read(PemFile file, PublicKey owner) throws UnusableFileException {
         Path path = file.path();
         PemFile.Block block = file.blocks().stream()
                 .filter(b -> b.label().endsWith("PRIVATE KEY"))
                 .findFirst()
-                .orElseThrow(() -> new UnusableFileException(path + " has no private key in it: it should have a block"
-                        + " that begins with -----BEGIN PRIVATE KEY-----."));
+                .orElseThrow(() -> new UnusableFileException(path + " contains no private key: expected a block that begins with -----BEGIN PRIVATE KEY-----."));
         PrivateKey key = decode(path, block, owner);
         if (!belongTogether(key, owner)) {
             throw otherKey(path, null);
@@ -43,9 +42,9 @@ final class PrivateKeys {
 
     private static PrivateKey decode(Path path, PemFile.Block block, PublicKey owner) throws UnusableFileException {
         if (block.label().startsWith("ENCRYPTED") || block.text().contains("ENCRYPTED")) {
-            throw new UnusableFileException(path + " has an encrypted key, which can't be used, since a member starts"
-                    + " without anybody at hand: decrypt it with `openssl pkey -in " + path.getFileName()
-                    + " -out decrypted.pem`, and let nobody but the member read that.");
+            throw new UnusableFileException(path + " contains an encrypted key, which is not supported because members start unattended. Decrypt"
+                    + " it with `openssl pkey -in " + path.getFileName()
+                    + " -out decrypted.pem`, and make that file readable only by the member.");
         }
         byte[] content = block.decoded(path);
         try {
@@ -55,8 +54,8 @@ final class PrivateKeys {
                         case "RSA PRIVATE KEY", "EC PRIVATE KEY" ->
                             der(SEQUENCE, VERSION_0, kind(owner), der(OCTETS, content));
                         default ->
-                            throw new UnusableFileException(path + " has a key of the kind " + block.label()
-                                    + ", which can't be used: write it anew with `openssl pkey`.");
+                            throw new UnusableFileException(path + " contains a key of the unsupported type " + block.label()
+                                    + ": convert it with `openssl pkey`.");
                     };
             return KeyFactory.getInstance(owner.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } catch (GeneralSecurityException e) {
@@ -66,12 +65,12 @@ final class PrivateKeys {
 
     private static UnusableFileException otherKey(Path path, @Nullable Throwable e) {
         String message =
-                "The key in " + path + " does not belong to the certificate, or is damaged: give the key that the"
-                        + " certificate was made for.";
+                "The key in " + path + " does not match the certificate, or is corrupt: use the key that the certificate was "
+                        + "issued for.";
         return e == null ? new UnusableFileException(message) : new UnusableFileException(message, e);
     }
 
-    /** Whether what one signs the other confirms. */
+    /** Returns whether the public key verifies a signature made with the private key. */
     private static boolean belongTogether(PrivateKey key, PublicKey owner) throws UnusableFileException {
         String algorithm =
                 switch (owner.getAlgorithm()) {
@@ -79,8 +78,8 @@ final class PrivateKeys {
                     case "EC" -> "SHA256withECDSA";
                     case "EdDSA" -> "EdDSA";
                     default ->
-                        throw new UnusableFileException("The certificate has a key of the kind " + owner.getAlgorithm()
-                                + ", which can't be used: RSA, EC and EdDSA can.");
+                        throw new UnusableFileException("The certificate has a key of the unsupported type " + owner.getAlgorithm()
+                                + ": use RSA, EC or EdDSA.");
                 };
         try {
             byte[] text = new byte[32];
@@ -97,7 +96,7 @@ final class PrivateKeys {
         }
     }
 
-    /** Which kind of key it is and on which curve, as a certificate and PKCS #8 both say it: the first part of a public key. */
+    /** Returns the AlgorithmIdentifier (key type and curve) from the start of a public key. PKCS #8 uses the same. */
     private static byte[] kind(PublicKey owner) {
         byte[] encoded = owner.getEncoded();
         ByteBuffer in = ByteBuffer.wrap(encoded);
@@ -107,7 +106,7 @@ final class PrivateKeys {
         return Arrays.copyOfRange(encoded, begin, in.position() + length);
     }
 
-    /** @return how long what follows is */
+    /** @return the length of the DER content that follows */
     private static int skipHeader(ByteBuffer in) {
         in.get();
         return length(in);

@@ -5,10 +5,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** A handshake of two ends in memory: what it refuses would be refused over the network. */
+/** Runs a TLS handshake between two engines in memory. A handshake that fails here would fail over the network. */
 final class Rehearsal {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-    /** More than any handshake of this has; keeps a fault from becoming a loop. */
+    /** More steps than any real handshake needs, so that a bug cannot cause an endless loop. */
     private static final int MAX_STEPS = 1_000;
 
     private Rehearsal() {}
@@ -24,10 +24,10 @@ final class Rehearsal {
                 return;
             }
         }
-        throw new SSLException("the handshake did not end");
+        throw new SSLException("the handshake did not complete");
     }
 
-    /** @return whether it has nothing left to do */
+    /** @return whether the engine has finished its handshake */
     private static boolean step(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
         HandshakeStatus status = engine.getHandshakeStatus();
         switch (status) {

@@ -4,25 +4,25 @@ import dev.pando.core.membership.MemberId;
 import java.security.cert.X509Certificate;
 
 /**
- * Who is at the other end of a connection, as its certificate says.
+ * The peer of a connection, as identified by its certificate.
  *
- * @param chain its certificate first
- * @param wasDialled whether it was this end that connected
+ * @param chain the peer's certificate chain, with its own certificate first
+ * @param wasDialled whether this side initiated the connection
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record TlsPeer(X509Certificate[] chain, boolean wasDialled) {
 
-    /** What its certificate says. */
+    /** Returns the names in the peer's certificate. */
     public PeerNames names() {
         return PeerNames.of(chain[0]);
     }
 
-    /** Whether it may act as a member. */
+    /** Returns whether the peer may act as a member. */
     public boolean isMember(String memberMark) {
         return names().isMember(memberMark);
     }
 
-    /** Whether it may act as this member. */
+    /** Returns whether the peer may act as the given member. */
     public boolean mayBe(MemberId member) {
         return names().mayBe(member);
     }

@@ -2,11 +2,11 @@ package dev.pando.transport.tls;
 
 import javax.net.ssl.SSLEngine;
 
-/** What takes an engine long (signatures, checks of certificates), done on the thread that drives it. */
+/** Runs an {@code SSLEngine}'s delegated tasks (signatures, certificate checks) on the calling thread. */
 public final class TlsTasks {
     private TlsTasks() {}
 
-    /** Runs all that are there. */
+    /** Runs all pending tasks. */
     public static void run(SSLEngine engine) {
         Runnable task;
         while ((task = engine.getDelegatedTask()) != null) {

@@ -3,13 +3,13 @@ package dev.pando.transport.tls;
 import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 
-/** Says what a handshake failed for. */
+/** Explains why a TLS handshake failed. */
 public final class TlsTroubles {
     private static final String ALERT = "Received fatal alert: ";
 
     private TlsTroubles() {}
 
-    /** The reason, to follow a colon; without a full stop. */
+    /** Returns the reason as a clause to follow a colon, without a final period. */
     public static String inWords(SSLException trouble) {
         for (Throwable cause = trouble.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException certificate) {
@@ -20,8 +20,8 @@ public final class TlsTroubles {
         // Newer JDKs put the alert's name in parentheses before this text.
         int alert = message.indexOf(ALERT);
         if (alert >= 0) {
-            return "it refused this end's certificate or TLS version (" + message.substring(alert + ALERT.length())
-                    + "); its log says why";
+            return "the peer rejected this side's certificate or TLS version (" + message.substring(alert + ALERT.length())
+                    + "); see the peer's log for the reason";
         }
         return message;
     }

@@ -1,6 +1,9 @@
 package dev.pando.transport.tls;
 
-/** A file, or what is in it, can't be used for TLS. The message says which, why, and what to do; nothing of a key. */
+/**
+ * Thrown when a TLS file is unusable. The message names the file, the problem and the remedy, and never contains key
+ * material.
+ */
 public final class UnusableFileException extends Exception {
     private static final long serialVersionUID = 1L;
 

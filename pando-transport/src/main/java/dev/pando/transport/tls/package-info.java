@@ -1,3 +1,3 @@
-/** What TLS needs besides a connection: PEM files, whom to trust, and what certificates say of roles. */
+/** TLS support that is independent of connections: PEM files, trust decisions, and roles in certificates. */
 @org.jspecify.annotations.NullMarked
 package dev.pando.transport.tls;

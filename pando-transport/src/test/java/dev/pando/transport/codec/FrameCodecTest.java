@@ -88,7 +88,7 @@ final class FrameCodecTest {
             content[8] = (byte) type;
             assertThatThrownBy(() -> FrameCodec.decode(content))
                     .isInstanceOf(WireFormatException.class)
-                    .hasMessage("No frame has the type " + type + " at this protocol level.");
+                    .hasMessage("Unknown frame type " + type + " at this protocol level.");
         }
     }
 

@@ -98,7 +98,8 @@ final class HandshakeTest {
         assertThat(Handshake.answer(new Hello(2, 4, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isEqualTo(new Verdict.Refusal(
                         Verdict.Code.LEVEL,
-                        "This member speaks protocol level 1, you speak levels 2 to 4: upgrade the older one."));
+                        "The member supports protocol level 1, but the connecting side supports levels 2 "
+                                + "to 4: upgrade the older one."));
         assertThat(Handshake.answer(new Hello(0, 0, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isInstanceOf(Verdict.Refusal.class);
         assertThat(acceptor.hellos()).isEmpty();

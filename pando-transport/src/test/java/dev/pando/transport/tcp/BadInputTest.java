@@ -89,7 +89,7 @@ final class BadInputTest {
         try (LoopbackServer server = new LoopbackServer(patient());
                 RawPeer stranger = RawPeer.connect(server.port())) {
             stranger.say(new byte[] {0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, (byte) 0xfc, 0x03, 0x03});
-            Verdict.Refusal refusal = new Verdict.Refusal(Verdict.Code.CERTIFICATE, "This member is without TLS.");
+            Verdict.Refusal refusal = new Verdict.Refusal(Verdict.Code.CERTIFICATE, "This member does not have TLS enabled.");
             assertThat(stranger.hearUntilClosed()).isEqualTo(Handshake.encode(refusal));
             server.goodClientIsUnharmed();
         }
@@ -156,7 +156,7 @@ final class BadInputTest {
             stranger.say(lengthAndBytes(8 << 20, 1 << 20));
             CloseReason reason = Await.closed(hears);
             assertThat(reason.kind()).isEqualTo(CloseReason.Kind.LOST);
-            assertThat(reason.detail()).startsWith("Nothing came from 127.0.0.1:");
+            assertThat(reason.detail()).startsWith("No data was received from 127.0.0.1:");
             stranger.hearUntilClosed();
             server.goodClientIsUnharmed();
         }
@@ -304,7 +304,8 @@ final class BadInputTest {
                 RawPeer stranger = RawPeer.connect(server.port())) {
             stranger.say(Handshake.encode(new Hello(2, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
             assertThat(new String(stranger.hearUntilClosed(), StandardCharsets.UTF_8))
-                    .endsWith("This member speaks protocol level 1, you speak levels 2 to 9: upgrade the older one.");
+                    .endsWith("The member supports protocol level 1, but the connecting side supports levels 2 to "
+                            + "9: upgrade the older one.");
             server.goodClientIsUnharmed();
         }
     }

@@ -41,7 +41,7 @@ final class ConnectionWriterTest {
         payloads.add(new byte[5]);
         assertThatThrownBy(() -> new ConnectionWriter(queue, written).run())
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("was changed while it waited");
+                .hasMessageContaining("was modified while it was queued");
     }
 
     /** Takes so much without waiting. */

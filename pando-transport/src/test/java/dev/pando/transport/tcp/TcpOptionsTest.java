@@ -12,15 +12,15 @@ final class TcpOptionsTest {
     @Test
     void whatMakesNoSenseIsRefusedWithItsNameAndRange() {
         TcpOptions.Builder builder = TcpOptions.builder();
-        assertThatThrownBy(() -> builder.maxEntryBytes(0)).hasMessage("maxEntryBytes is 1 to 67108864, not 0.");
+        assertThatThrownBy(() -> builder.maxEntryBytes(0)).hasMessage("maxEntryBytes must be 1 to 67108864, not 0.");
         assertThatThrownBy(() -> builder.maxEntryBytes((64 << 20) + 1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> builder.connectTimeout(Duration.ZERO))
-                .hasMessage("connectTimeout is 1 ms to 1 day, not PT0S.");
+                .hasMessage("connectTimeout must be 1 ms to 1 day, not PT0S.");
         assertThatThrownBy(() -> builder.greetingTimeout(Duration.ofDays(2)))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> builder.maxGreeting(0)).hasMessage("maxGreeting is at least 1, not 0.");
-        assertThatThrownBy(() -> builder.maxConnections(0)).hasMessage("maxConnections is at least 1, not 0.");
-        assertThatThrownBy(() -> builder.sendQueueBytes(0)).hasMessage("sendQueueBytes is at least 1, not 0.");
+        assertThatThrownBy(() -> builder.maxGreeting(0)).hasMessage("maxGreeting must be at least 1, not 0.");
+        assertThatThrownBy(() -> builder.maxConnections(0)).hasMessage("maxConnections must be at least 1, not 0.");
+        assertThatThrownBy(() -> builder.sendQueueBytes(0)).hasMessage("sendQueueBytes must be at least 1, not 0.");
     }
 
     @Test
@@ -28,7 +28,7 @@ final class TcpOptionsTest {
         TcpOptions.Builder builder = TcpOptions.builder().peerTimeout(Duration.ofSeconds(3));
         assertThatThrownBy(builder::build)
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("peerTimeout (3000 ms) is at least twice keepaliveInterval (2000 ms).");
+                .hasMessage("peerTimeout (3000 ms) must be at least twice keepaliveInterval (2000 ms).");
     }
 
     @Test

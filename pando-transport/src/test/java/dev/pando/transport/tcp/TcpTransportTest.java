@@ -85,7 +85,7 @@ final class TcpTransportTest {
             assertThatThrownBy(() -> transport().listen(address, acceptor))
                     .isInstanceOf(BindException.class)
                     .hasMessage("Can't listen on " + address + ": port " + other.getLocalPort()
-                            + " is in use by another program. Stop that, or choose another port.");
+                            + " is in use by another program. Stop that program or choose another port.");
         }
     }
 
@@ -94,7 +94,7 @@ final class TcpTransportTest {
         assertThatThrownBy(() -> transport().listen("192.0.2.1:0", acceptor))
                 .isInstanceOf(IOException.class)
                 .isNotInstanceOf(BindException.class)
-                .hasMessageStartingWith("Can't listen on 192.0.2.1:0: 192.0.2.1 is not an address of this machine.");
+                .hasMessageStartingWith("Can't listen on 192.0.2.1:0: 192.0.2.1 is not an address of this host.");
     }
 
     // Connecting.
@@ -117,7 +117,8 @@ final class TcpTransportTest {
                 .isEqualTo(
                         new CloseReason(
                                 CloseReason.Kind.UNREACHABLE,
-                                "Nobody can be reached at 127.0.0.1:1 (no answer within 3000 ms): is the member running there?"));
+                                "Can't connect to 127.0.0.1:1 (no response within 3000 ms): is the member"
+                                        + " running there?"));
     }
 
     @Test
@@ -126,7 +127,7 @@ final class TcpTransportTest {
             transport(impatient(), new Sockets()).connect(local(silent.getLocalPort()), CLIENT, hears);
             CloseReason reason = Await.closed(hears);
             assertThat(reason.kind()).isEqualTo(CloseReason.Kind.UNREACHABLE);
-            assertThat(reason.detail()).contains("did not answer within 1000 ms");
+            assertThat(reason.detail()).contains("did not respond within 1000 ms");
         }
     }
 
@@ -138,7 +139,7 @@ final class TcpTransportTest {
                 socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 CloseReason reason = Await.closed(hears);
                 assertThat(reason.kind()).isEqualTo(CloseReason.Kind.PROTOCOL);
-                assertThat(reason.detail()).startsWith("What answers at " + local(web.getLocalPort()) + " is no Pando");
+                assertThat(reason.detail()).startsWith("The server at " + local(web.getLocalPort()) + " is not a Pando");
             }
         }
     }
@@ -162,7 +163,7 @@ final class TcpTransportTest {
                 assertThat(Await.next(hears.events()))
                         .isEqualTo(new Event.Closed(
                                 connection,
-                                new CloseReason(CloseReason.Kind.CLOSED_HERE, "The connection was closed here.")));
+                                new CloseReason(CloseReason.Kind.CLOSED_HERE, "The connection was closed locally.")));
                 assertThat(accepted.isConnected()).isTrue();
             }
         }

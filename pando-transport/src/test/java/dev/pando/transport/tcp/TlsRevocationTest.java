@@ -77,7 +77,7 @@ final class TlsRevocationTest {
     private static void assertClosedAsUntrusted(RecordingHandler handler) throws InterruptedException {
         assertThat(Await.next(handler.events())).isInstanceOfSatisfying(Event.Closed.class, closed -> {
             assertThat(closed.reason().kind()).isEqualTo(CloseReason.Kind.LOST);
-            assertThat(closed.reason().detail()).contains("trusted no longer");
+            assertThat(closed.reason().detail()).contains("no longer trusted");
         });
     }
 

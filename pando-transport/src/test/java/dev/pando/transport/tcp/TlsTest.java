@@ -103,7 +103,7 @@ final class TlsTest {
     void whoHasNoneOfItDoesNot() throws InterruptedException {
         assertRefused(
                 enter(NEXT.member().in(directory, "a", AUTHORITY), "127.0.0.1", CLIENT),
-                "it refused this end's certificate or TLS version");
+                "the peer rejected this side's certificate or TLS version");
         assertThat(acceptor.hellos()).isEmpty();
     }
 
@@ -112,7 +112,8 @@ final class TlsTest {
     void aClientsCertificateDoesNotLetItActAsAMember(boolean asJoiner) throws InterruptedException {
         assertRefused(
                 enter(AUTHORITY.client().in(directory, "a", AUTHORITY), "127.0.0.1", asJoiner ? JOINER : MEMBER),
-                "is a client's: a member's has the alternative name URI:pando:member.");
+                "is a client certificate: a member certificate must have the subject alternative name "
+                        + "URI:pando:member.");
         assertThat(acceptor.hellos()).isEmpty();
     }
 
@@ -120,7 +121,7 @@ final class TlsTest {
     void aMembersCertificateMayBeForOneMemberOnly() throws InterruptedException {
         assertRefused(
                 enter(AUTHORITY.issue("URI:pando:member:" + SELF).in(directory, "a", AUTHORITY), "127.0.0.1", MEMBER),
-                "is another member's than " + OTHER);
+                "belongs to a member other than " + OTHER);
         assertThat(acceptor.hellos()).isEmpty();
     }
 
@@ -130,19 +131,19 @@ final class TlsTest {
         others.in(directory, "server", AUTHORITY);
         assertRefused(
                 enter(AUTHORITY.client().in(directory, "a", AUTHORITY), "127.0.0.1", CLIENT),
-                "its certificate is another member's than " + SELF);
+                "the peer's certificate belongs to a member other than " + SELF);
     }
 
     @Test
     void whoIsDialledMustBeAtThatHostOrHaveTheExpectedName() throws InterruptedException {
         AUTHORITY.issue("IP:127.0.0.1", "DNS:pando.example", "URI:pando:member").in(directory, "server", AUTHORITY);
         TlsOptions client = AUTHORITY.client().in(directory, "a", AUTHORITY);
-        assertRefused(enter(client, "localhost", CLIENT), "its certificate is not for localhost but for ");
+        assertRefused(enter(client, "localhost", CLIENT), "the peer's certificate is not for localhost but for ");
         assertThat(enter(client.expectedName("pando.example"), "localhost", CLIENT))
                 .isNull();
         assertRefused(
                 enter(client.expectedName("other.example"), "127.0.0.1", CLIENT),
-                "its certificate is not for other.example but for ");
+                "the peer's certificate is not for other.example but for ");
     }
 
     @Test
@@ -151,13 +152,13 @@ final class TlsTest {
                 .listen("127.0.0.1:0", acceptor);
         assertRefused(
                 enter(AUTHORITY.client().in(directory, "a", AUTHORITY), "127.0.0.1", CLIENT),
-                "its certificate is a client's, which may not answer as a member");
+                "the peer presented a client certificate, but a member certificate must have");
     }
 
     @Test
     void membersMayBeMarkedOtherwise() throws IOException, InterruptedException {
         TlsOptions marked = AUTHORITY.issue("IP:127.0.0.1", "DNS:raft.example").in(directory, "a", AUTHORITY);
-        assertRefused(enter(marked, "127.0.0.1", MEMBER), "is a client's");
+        assertRefused(enter(marked, "127.0.0.1", MEMBER), "is a client certificate");
         server = transport(marked.memberMark("DNS:raft.example"), "127.0.0.1").listen("127.0.0.1:0", acceptor);
         assertThat(enter(marked.memberMark("DNS:raft.example"), "127.0.0.1", MEMBER))
                 .isNull();
@@ -165,11 +166,11 @@ final class TlsTest {
 
     @Test
     void plainTextAndTlsTellEachOther() throws IOException, InterruptedException {
-        assertRefused(enter(null, "127.0.0.1", CLIENT), "This member takes TLS only");
+        assertRefused(enter(null, "127.0.0.1", CLIENT), "This member requires TLS");
         server = transport(null, null).listen("127.0.0.1:0", acceptor);
         assertRefused(
                 enter(AUTHORITY.client().in(directory, "a", AUTHORITY), "127.0.0.1", CLIENT),
-                "The other end speaks plain text, and this one TLS");
+                "The peer uses plaintext, but this side uses TLS");
     }
 
     @Test
@@ -189,7 +190,7 @@ final class TlsTest {
         NEXT.member().in(directory, "server", NEXT);
         assertThat(enter(current, "127.0.0.1", CLIENT)).isNull(); // has the server look at its files
         assertThat(Await.closed(hears).kind()).isEqualTo(CloseReason.Kind.LOST);
-        assertRefused(enter(old, "127.0.0.1", CLIENT), "it refused this end's certificate");
+        assertRefused(enter(old, "127.0.0.1", CLIENT), "the peer rejected this side's certificate");
 
         accepted.connection().send(0, new Packet.ReadIndexReply(1, 2)); // who is trusted still is connected still
         assertThat(Await.next(staysAndHears.events()))

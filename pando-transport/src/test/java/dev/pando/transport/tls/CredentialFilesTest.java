@@ -71,29 +71,29 @@ final class CredentialFilesTest {
         Path none = directory.resolve("none.pem");
         assertRefused(TlsOptions.of(none, good.key(), good.authorities()), none + " does not exist");
         assertRefused(
-                TlsOptions.of(good.key(), good.key(), good.authorities()), good.key() + " has no certificate in it");
+                TlsOptions.of(good.key(), good.key(), good.authorities()), good.key() + " contains no certificate");
         assertRefused(
                 TlsOptions.of(good.certificate(), good.certificate(), good.authorities()),
-                good.certificate() + " has no private key in it");
+                good.certificate() + " contains no private key");
         assertRefused(
-                TlsOptions.of(good.certificate(), good.key(), good.key()), good.key() + " has no certificate in it");
+                TlsOptions.of(good.certificate(), good.key(), good.key()), good.key() + " contains no certificate");
 
         Path otherKey = TestAuthority.write(
                 directory.resolve("other.key"), AUTHORITY.client().key());
         assertRefused(
                 TlsOptions.of(good.certificate(), otherKey, good.authorities()),
-                "The key in " + otherKey + " does not belong to the certificate");
+                "The key in " + otherKey + " does not match the certificate");
 
         Path encrypted = TestAuthority.write(
                 directory.resolve("encrypted.key"),
                 "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
         assertRefused(
                 TlsOptions.of(good.certificate(), encrypted, good.authorities()),
-                encrypted + " has an encrypted key, which can't be used");
+                encrypted + " contains an encrypted key, which is not supported");
 
         String text = Files.readString(good.certificate());
         Path cut = TestAuthority.write(directory.resolve("cut.crt"), text.substring(0, text.length() / 2));
-        assertRefused(TlsOptions.of(cut, good.key(), good.authorities()), cut + " has no certificate in it");
+        assertRefused(TlsOptions.of(cut, good.key(), good.authorities()), cut + " contains no certificate");
     }
 
     /** What a cut or damaged key is refused with, with all its causes. */
@@ -118,8 +118,8 @@ final class CredentialFilesTest {
         assertRefused(
                 AUTHORITY.issue("DNS:elsewhere", "URI:pando:member").in(directory, "a", AUTHORITY),
                 "not for localhost but for 'CN=somebody' (DNS:elsewhere, URI:pando:member)");
-        assertRefused(AUTHORITY.issue("DNS:localhost").in(directory, "b", AUTHORITY), "its certificate is a client's");
-        assertRefused(AUTHORITY.member().in(directory, "c", other), "is not by an authority in ");
+        assertRefused(AUTHORITY.issue("DNS:localhost").in(directory, "b", AUTHORITY), "the peer presented a client certificate");
+        assertRefused(AUTHORITY.member().in(directory, "c", other), "is not signed by a certificate authority in ");
         Instant past = Instant.now().minus(Duration.ofDays(9));
         assertRefused(
                 AUTHORITY.issue(TestAuthority.keys("EC", 256), past, NAMES).in(directory, "d", AUTHORITY),

@@ -16,6 +16,7 @@ final class TlsTroublesTest {
             })
     void anAlertFromThePeerIsExplainedOnEveryJdk(String message) {
         assertThat(TlsTroubles.inWords(new SSLHandshakeException(message)))
-                .isEqualTo("it refused this end's certificate or TLS version (certificate_unknown); its log says why");
+                .isEqualTo("the peer rejected this side's certificate or TLS version (certificate_unknown); see the "
+                        + "peer's log for the reason");
     }
 }

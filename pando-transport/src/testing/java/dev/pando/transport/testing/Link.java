@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The way from one host to another: all that goes there shares its delays, and its cuts. */
+/** The one-way link from one host to another. All traffic on it shares its delays and partitions. */
 final class Link {
     private final RandomGenerator random;
     private long minDelayNanos;
     private long maxDelayNanos;
     private boolean cut;
 
-    /** Counts cuts, so that a timer knows whether the one that it was started for still lasts. */
+    /** Counts partitions, so that a timer can tell whether the one it was started for still lasts. */
     private long cuts;
 
     private final Set<Pipe> pipes = new LinkedHashSet<>();

@@ -2,7 +2,7 @@ package dev.pando.transport.testing;
 
 import java.util.PriorityQueue;
 
-/** Virtual time: it passes when {@link #runNext} is called, from one task to the next. Not thread-safe. */
+/** A scheduler on virtual time, which jumps to the next task when {@link #runNext} is called. Not thread-safe. */
 public final class ManualScheduler implements Scheduler {
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
 
@@ -21,7 +21,7 @@ public final class ManualScheduler implements Scheduler {
     @Override
     public void schedule(long delayNanos, Runnable task) {
         if (delayNanos < 0) {
-            throw new IllegalArgumentException("A delay of " + delayNanos + " ns is in the past.");
+            throw new IllegalArgumentException("A delay must not be negative, but was " + delayNanos + " ns.");
         }
         tasks.add(new Task(nowNanos + delayNanos, scheduled++, task));
     }
@@ -48,7 +48,7 @@ public final class ManualScheduler implements Scheduler {
         return next == null ? Long.MAX_VALUE : next.dueNanos;
     }
 
-    /** Runs all that is due within this time, and moves time to its end. */
+    /** Runs all tasks due within this time, then advances the clock to its end. */
     public void runFor(long nanos) {
         long end = nowNanos + nanos;
         Task next;

@@ -14,7 +14,7 @@ import dev.pando.transport.codec.WireFormatException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a connection in memory. */
+/** One end of an in-memory connection. */
 final class MemoryConnection implements Connection {
     private enum State {
         CONNECTING,
@@ -28,13 +28,13 @@ final class MemoryConnection implements Connection {
     private State state = State.CONNECTING;
     private int maxFrameBytes;
 
-    /** What was said, at the end that connected. */
+    /** The hello that was sent; set only on the connecting side. */
     private @Nullable Hello hello;
 
-    /** Null until it is known who handles it. */
+    /** Null until a handler is assigned. */
     private @Nullable ConnectionHandler handler;
 
-    /** Null until there is another end. */
+    /** Null until the peer exists. */
     private @Nullable Pipe out;
 
     private @Nullable String otherHost;
@@ -46,7 +46,7 @@ final class MemoryConnection implements Connection {
         this.maxFrameBytes = FrameBound.open(network.options().maxEntryBytes());
     }
 
-    // The end that connects.
+    // The connecting side.
 
     void connect(Hello said, ConnectionHandler connecting, String localAddress) {
         hello = said;
@@ -67,7 +67,7 @@ final class MemoryConnection implements Connection {
         Link back = network.link(target, transport.host());
         network.scheduler().schedule(network.options().connectTimeoutNanos(), () -> {
             if (state == State.CONNECTING) {
-                abandon(CloseReason.Kind.UNREACHABLE, "Nobody answers at " + remoteAddress + ".");
+                abandon(CloseReason.Kind.UNREACHABLE, "No response from " + remoteAddress + ".");
             }
         });
         network.scheduler().schedule(there.delayNanos(), () -> {
@@ -77,7 +77,7 @@ final class MemoryConnection implements Connection {
         });
     }
 
-    /** The hello arrives at the other host. */
+    /** Delivers the hello to the other host. */
     private void knock(Hello said, String target, int port, String localAddress, Link there, Link back) {
         MemoryTransport other = network.find(target);
         MemoryListener listener = other == null ? null : other.listener(port);
@@ -87,7 +87,7 @@ final class MemoryConnection implements Connection {
                 if (state == State.CONNECTING) {
                     end(
                             CloseReason.Kind.UNREACHABLE,
-                            "Nobody can be reached at " + remoteAddress + " (" + problem + ").");
+                            "Can't connect to " + remoteAddress + " (" + problem + ").");
                 }
             });
             return;
@@ -100,14 +100,14 @@ final class MemoryConnection implements Connection {
         accepting.answer(Handshake.encode(said), listener);
     }
 
-    // The end that accepts.
+    // The accepting side.
 
     private void answer(byte[] greeting, MemoryListener listener) {
         Hello greeted;
         try {
             greeted = Handshake.decodeHello(greetingFrame(greeting));
         } catch (WireFormatException e) {
-            throw new AssertionError("A hello did not survive the codec.", e);
+            throw new AssertionError("An encoded hello could not be decoded.", e);
         }
         Verdict verdict = Handshake.answer(greeted, listener.acceptor());
         out().put(Handshake.encode(verdict), Pipe.UNSEEN);
@@ -121,9 +121,9 @@ final class MemoryConnection implements Connection {
         handler = listener.acceptor().accepted(this, greeted);
     }
 
-    // Both ends.
+    // Both sides.
 
-    /** Something came out of the pipe. */
+    /** Handles bytes delivered by the pipe. */
     void arrived(byte[] bytes) {
         if (state == State.CONNECTING) {
             greeted(bytes);
@@ -167,7 +167,7 @@ final class MemoryConnection implements Connection {
     }
 
     void heardNothing() {
-        abandon(CloseReason.Kind.LOST, "Nothing came from " + remoteAddress + " for too long.");
+        abandon(CloseReason.Kind.LOST, "No data was received from " + remoteAddress + " within the peer timeout.");
     }
 
     void breakIfTo(String host) {
@@ -176,7 +176,7 @@ final class MemoryConnection implements Connection {
         }
     }
 
-    /** Ends it at once; the other end hears of it. */
+    /** Ends the connection immediately and notifies the peer. */
     private void abandon(CloseReason.Kind kind, String detail) {
         abandon(new CloseReason(kind, detail));
     }
@@ -199,7 +199,7 @@ final class MemoryConnection implements Connection {
         }
     }
 
-    /** The handler hears of it in a task of its own. */
+    /** Ends the connection. The handler is notified in a separate task. */
     private void end(CloseReason.Kind kind, String detail) {
         end(new CloseReason(kind, detail));
     }
@@ -221,7 +221,7 @@ final class MemoryConnection implements Connection {
             return false;
         }
         if (length - FrameCodec.LENGTH_BYTES > maxFrameBytes) {
-            throw new IllegalArgumentException("A packet of " + length + " bytes is longer than a frame may be.");
+            throw new IllegalArgumentException("A packet of " + length + " bytes exceeds the frame size limit.");
         }
         long queued = queuedBytes();
         if (queued > 0 && queued + length > network.options().sendQueueBytes()) {
@@ -275,7 +275,7 @@ final class MemoryConnection implements Connection {
         if (out != null) {
             out.end();
         }
-        end(CloseReason.Kind.CLOSED_HERE, "The connection was closed here.");
+        end(CloseReason.Kind.CLOSED_HERE, "The connection was closed locally.");
     }
 
     private Hello hello() {
@@ -292,7 +292,7 @@ final class MemoryConnection implements Connection {
 
     private static <T> T required(@Nullable T part) {
         if (part == null) {
-            throw new IllegalStateException("The connection has not come so far yet.");
+            throw new IllegalStateException("The connection is not established yet.");
         }
         return part;
     }

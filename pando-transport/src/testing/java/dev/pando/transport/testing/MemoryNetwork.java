@@ -7,11 +7,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network in memory. Everything happens in tasks of the scheduler, never within a call, and all that is random comes
- * from the source given: the same seed and the same calls give the same run. Packets pass through the real codec.
+ * A deterministic in-memory network. Everything happens in scheduler tasks, never within a call, and all randomness
+ * comes from the given source, so the same seed and calls give the same run. Packets pass through the real codec.
  *
- * <p>It behaves as TCP does: what goes over a connection arrives in order, each once, or the connection is lost. While
- * a link is cut, packets wait; if it stays cut for long, the end that hears nothing gives the connection up.
+ * <p>It behaves like TCP: packets arrive in order and once, or the connection is lost. While a link is cut, packets
+ * wait; if it stays cut beyond the peer timeout, the receiving side closes the connection.
  *
  * <p>Not thread-safe.
  */
@@ -38,38 +38,38 @@ public final class MemoryNetwork {
     }
 
     /**
-     * What a process on this host uses. Takes the place of an earlier one on the same host, which must have been closed
-     * or have crashed.
+     * Creates the transport for a process on this host. It replaces any earlier transport of the host, which must have
+     * been closed or have crashed.
      *
-     * @param host any host that an address may have; addresses with this host, or with an empty one, are its own
+     * @param host any valid host; addresses with this host or an empty one are local to the transport
      */
     public MemoryTransport transport(String host) {
         MemoryTransport earlier = transports.get(host);
         if (earlier != null && !earlier.isClosed()) {
-            throw new IllegalStateException("The host " + host + " has a transport already.");
+            throw new IllegalStateException("The host " + host + " already has a transport.");
         }
         MemoryTransport transport = new MemoryTransport(this, host);
         transports.put(host, transport);
         return transport;
     }
 
-    /** Everything from one host to the other takes this long from now on; what is under way keeps its delay. */
+    /** Sets the delay range from one host to the other. Packets in flight keep their delay. */
     public void delays(String from, String to, long minNanos, long maxNanos) {
         link(from, to).delays(minNanos, maxNanos);
     }
 
-    /** Lets nothing through from one host to the other; the way back is another link. */
+    /** Blocks traffic from one host to the other. The opposite direction is a separate link. */
     public void cut(String from, String to) {
         link(from, to).cut();
     }
 
-    /** Cuts both ways between two hosts. */
+    /** Blocks traffic in both directions between two hosts. */
     public void cutBoth(String a, String b) {
         cut(a, b);
         cut(b, a);
     }
 
-    /** Lets everything through again; what waited arrives. */
+    /** Restores a link and delivers the waiting packets. */
     public void heal(String from, String to) {
         link(from, to).heal();
     }
@@ -83,7 +83,7 @@ public final class MemoryNetwork {
         return link(from, to).isCut();
     }
 
-    /** Breaks all connections between two hosts: both ends find them lost, and what was under way too. */
+    /** Breaks all connections between two hosts. Both sides see them as lost, and packets in flight are dropped. */
     public void breakConnections(String a, String b) {
         MemoryTransport transport = transports.get(a);
         if (transport != null) {
@@ -91,17 +91,17 @@ public final class MemoryNetwork {
         }
     }
 
-    /** From now on this goes wrong with packets. */
+    /** Sets the faults to inject into packets from now on. */
     public void packetFaults(PacketFaults faults) {
         packetFaults = faults;
     }
 
-    /** From now on the tap sees every packet. */
+    /** Sets the tap that observes every packet from now on. */
     public void tap(NetworkTap seeing) {
         tap = seeing;
     }
 
-    /** Bytes that are under way. */
+    /** Returns the bytes in flight. */
     public long queuedBytes() {
         return transports.values().stream().mapToLong(MemoryTransport::queuedBytes).sum();
     }

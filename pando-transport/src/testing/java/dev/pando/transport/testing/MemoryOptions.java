@@ -1,14 +1,14 @@
 package dev.pando.transport.testing;
 
 /**
- * How a network in memory behaves.
+ * Settings of a {@link MemoryNetwork}.
  *
- * @param minDelayNanos the shortest time that a packet takes
- * @param maxDelayNanos the longest
- * @param connectTimeoutNanos after how long without an answer a connection was not made
- * @param peerTimeoutNanos after how long of hearing nothing an end gives its connection up
- * @param maxEntryBytes bounds the frames, as in production
- * @param sendQueueBytes what may be under way in one direction of a connection
+ * @param minDelayNanos the minimum packet delay
+ * @param maxDelayNanos the maximum packet delay
+ * @param connectTimeoutNanos how long a connection attempt waits for a response
+ * @param peerTimeoutNanos how long a side may receive nothing before it closes the connection
+ * @param maxEntryBytes limits the frame size, as in production
+ * @param sendQueueBytes the most bytes in flight in one direction of a connection
  */
 public record MemoryOptions(
         long minDelayNanos,
@@ -18,7 +18,7 @@ public record MemoryOptions(
         int maxEntryBytes,
         long sendQueueBytes) {
 
-    /** Those of production, and delays of 0.1 to 1 ms. */
+    /** Returns the production defaults, with delays of 0.1 to 1 ms. */
     public static MemoryOptions defaults() {
         return new MemoryOptions(100_000, 1_000_000, 3_000_000_000L, 10_000_000_000L, 1 << 20, 64L << 20);
     }

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transport of one host of a {@link MemoryNetwork}. Unlike TCP, {@link #close} does not wait: handlers hear that
- * their connections closed in tasks of the scheduler.
+ * The transport of one host of a {@link MemoryNetwork}. Unlike with TCP, {@link #close} does not wait: handlers are
+ * notified later, in scheduler tasks.
  */
 public final class MemoryTransport implements Transport {
     private static final int FIRST_FREE_PORT = 40_000;
@@ -35,7 +35,7 @@ public final class MemoryTransport implements Transport {
         this.host = host;
     }
 
-    /** Where it is. */
+    /** Returns this transport's host. */
     public String host() {
         return host;
     }
@@ -49,7 +49,7 @@ public final class MemoryTransport implements Transport {
         if (!isOwn(parsed)) {
             throw network.find(parsed.host()) == null
                     ? new UnknownHostException("The host '" + parsed.host() + "' does not resolve to an address.")
-                    : new IOException("Can't listen on " + address + ": it is not an address of this machine.");
+                    : new IOException("Can't listen on " + address + ": it is not an address of this host.");
         }
         int port = parsed.port() == 0 ? nextPort++ : parsed.port();
         if (listeners.containsKey(port)) {
@@ -81,7 +81,7 @@ public final class MemoryTransport implements Transport {
         List.copyOf(connections).forEach(MemoryConnection::close);
     }
 
-    /** Its process is killed: no handler hears of anything any more; the other ends find their connections lost. */
+    /** Simulates killing the process: its handlers get no more calls, and its peers see their connections as lost. */
     public void crash() {
         closed = true;
         crashed = true;

@@ -2,15 +2,15 @@ package dev.pando.transport.testing;
 
 import dev.pando.transport.Packet;
 
-/** Sees what goes over a network. */
+/** Observes the packets on a network. */
 public interface NetworkTap {
     /**
-     * A packet leaves.
+     * Called when a packet is sent.
      *
-     * @return a number for it, that {@link #arrived} gives back
+     * @return a number for the packet, which is passed to {@link #arrived}
      */
     long sent(String fromHost, String toHost, Packet packet);
 
-    /** A packet has come; what is never told so is lost. */
+    /** Called when a packet is delivered. Never called for a lost packet. */
     void arrived(long number);
 }

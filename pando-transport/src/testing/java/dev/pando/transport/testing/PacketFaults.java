@@ -3,19 +3,19 @@ package dev.pando.transport.testing;
 import dev.pando.transport.Packet;
 
 /**
- * What goes wrong with single packets between members' rules, which promise to stand it: {@link
- * dev.pando.core.message.Message}. Other packets come in order and once, or their connection is lost, as TCP has it.
+ * Faults injected into Raft messages ({@link dev.pando.core.message.Message}), which the Raft core must tolerate. Other
+ * packets arrive in order and once unless their connection is lost, as with TCP.
  *
- * @param lostPerMille of 1,000 packets, how many never come
- * @param repeatedPerMille how many come twice, the second time late
- * @param latePerMille how many are overtaken by others
- * @param slowness by how much every delay is longer than usual, of these and of all other packets; 1 for not at all
+ * @param lostPerMille how many of 1,000 messages are dropped
+ * @param repeatedPerMille how many of 1,000 arrive a second time, late
+ * @param latePerMille how many of 1,000 are overtaken by later packets
+ * @param slowness the factor applied to the delay of every packet, Raft message or not; 1 for none
  */
 public record PacketFaults(int lostPerMille, int repeatedPerMille, int latePerMille, int slowness) {
-    /** Nothing goes wrong. */
+    /** No faults. */
     public static final PacketFaults NONE = new PacketFaults(0, 0, 0, 1);
 
-    /** How late a packet is that is late, in usual delays. */
+    /** The delay of a late packet, as a multiple of the normal delay. */
     static final int LATENESS = 20;
 
     static boolean mayBefall(Packet packet) {

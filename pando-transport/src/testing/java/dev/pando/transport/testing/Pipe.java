@@ -5,8 +5,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a connection. What is put in comes out in the same order, each after the link's delay or later;
- * while the link is cut nothing comes out, and nothing is lost, as with TCP.
+ * One direction of an in-memory connection. Frames are delivered in order, each after at least the link's delay. While
+ * the link is cut, nothing is delivered and nothing is lost, as with TCP.
  */
 final class Pipe {
     private final MemoryNetwork network;
@@ -20,10 +20,10 @@ final class Pipe {
 
     private boolean done;
 
-    /** The number of what no tap has seen. */
+    /** The packet number for a frame that no tap has seen. */
     static final long UNSEEN = -1;
 
-    /** A frame, or without bytes the end of the stream. */
+    /** A frame or, without bytes, the end of the stream. */
     private static final class Item {
         private final byte @Nullable [] bytes;
         private final long number;
@@ -56,7 +56,7 @@ final class Pipe {
         put(new Item(bytes, number));
     }
 
-    /** It comes out when others have overtaken it, unless the link is cut by then. */
+    /** Delivers a frame late and out of order, unless the link is cut by then. */
     void putLate(byte[] bytes, long number) {
         long lateness = PacketFaults.LATENESS * delayNanos();
         network.scheduler().schedule(lateness, () -> {
@@ -66,12 +66,12 @@ final class Pipe {
         });
     }
 
-    /** The receiver hears that it is over when everything before has come out. */
+    /** Ends the stream after all earlier frames are delivered. */
     void end() {
         put(new Item(null, UNSEEN));
     }
 
-    /** The receiver hears that it is over; what is still under way is lost. */
+    /** Ends the stream and drops the frames in flight. */
     void reset() {
         items.clear();
         queuedBytes = 0;
@@ -91,7 +91,7 @@ final class Pipe {
         }
         Item item = items.poll();
         if (item == null || done) {
-            return; // it was reset meanwhile, so that there are more deliveries than items
+            return; // a reset left more scheduled deliveries than items
         }
         queuedBytes -= item.length();
         if (item.bytes == null) {
@@ -114,7 +114,7 @@ final class Pipe {
         return link.delayNanos() * network.packetFaults().slowness();
     }
 
-    /** Nothing more will come out. */
+    /** Stops all further deliveries. */
     void close() {
         done = true;
         link.remove(this);

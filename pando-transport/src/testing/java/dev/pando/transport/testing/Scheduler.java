@@ -1,6 +1,6 @@
 package dev.pando.transport.testing;
 
-/** Runs things later, on one thread; in tests on virtual time. */
+/** Runs delayed tasks on one thread; in tests, on virtual time. */
 public interface Scheduler {
 
     /**

@@ -1,4 +1,4 @@
-/** For tests of what stands on the transport: a network in memory, and the contract that every transport keeps. */
+/** Test support for code that uses the transport: a deterministic in-memory network. */
 @NullMarked
 package dev.pando.transport.testing;
 
