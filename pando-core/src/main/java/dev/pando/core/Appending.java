@@ -60,7 +60,7 @@ final class Appending {
     long append(LeaderState leader, Proposal proposal) {
         if (leader.term != state.term()) {
             throw new InvariantViolation(
-                    "The term changed to " + state.term() + " while this member was leader of term " + leader.term + ".");
+                    "The term changed to " + state.term() + " while leading term " + leader.term + ".");
         }
         RaftLog log = state.log;
         log.append(LogEntry.encodeAll(state.group, log.lastIndex() + 1, leader.term, timeMs(leader), proposal));

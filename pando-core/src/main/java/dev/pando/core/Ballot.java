@@ -12,7 +12,7 @@ final class Ballot extends ByValue {
     private HardState current;
 
     /** The last state requested in a {@link Ready.Persist}; between {@link #durable} and {@link #current}. */
-    private HardState asked;
+    private HardState requested;
 
     /** The last state known to be durable. */
     private HardState durable;
@@ -21,14 +21,14 @@ final class Ballot extends ByValue {
         this(recovered, recovered, recovered);
     }
 
-    private Ballot(HardState current, HardState asked, HardState durable) {
+    private Ballot(HardState current, HardState requested, HardState durable) {
         this.current = current;
-        this.asked = asked;
+        this.requested = requested;
         this.durable = durable;
     }
 
     Ballot copy() {
-        return new Ballot(current, asked, durable);
+        return new Ballot(current, requested, durable);
     }
 
     long term() {
@@ -61,7 +61,7 @@ final class Ballot extends ByValue {
     }
 
     boolean hasChanged() {
-        return !current.equals(asked);
+        return !current.equals(requested);
     }
 
     /** Returns the state to persist, or null if it has not changed since the last call. */
@@ -69,13 +69,13 @@ final class Ballot extends ByValue {
         if (!hasChanged()) {
             return null;
         }
-        asked = current;
+        requested = current;
         return current;
     }
 
     void persisted(HardState state) {
-        if (state.term() > asked.term()) {
-            throw new InvariantViolation(state + " was reported durable, but the last state requested was " + asked + ".");
+        if (state.term() > requested.term()) {
+            throw new InvariantViolation(state + " was reported durable, but the last state requested was " + requested + ".");
         }
         boolean isOlder = state.term() < durable.term() || (state.term() == durable.term() && state.vote() == null);
         if (!isOlder) {
@@ -85,6 +85,6 @@ final class Ballot extends ByValue {
 
     @Override
     @Nullable Object[] values() {
-        return new @Nullable Object[] {current, asked, durable};
+        return new @Nullable Object[] {current, requested, durable};
     }
 }

@@ -15,25 +15,25 @@ final class CandidateState extends RoleState {
     final SortedMap<MemberId, Boolean> votes = new TreeMap<>();
 
     /** Non-null if this election bootstraps a cluster. */
-    final @Nullable Founding founding;
+    final @Nullable Bootstrap bootstrap;
 
     /** A pending bootstrap: the request to answer and the cluster's first configuration. */
-    record Founding(long requestId, Configuration initial) {}
+    record Bootstrap(long requestId, Configuration initial) {}
 
-    CandidateState(boolean isPre, @Nullable Founding founding) {
+    CandidateState(boolean isPre, @Nullable Bootstrap bootstrap) {
         this.isPre = isPre;
-        this.founding = founding;
+        this.bootstrap = bootstrap;
     }
 
     @Override
     CandidateState copy() {
-        CandidateState copy = new CandidateState(isPre, founding);
+        CandidateState copy = new CandidateState(isPre, bootstrap);
         copy.votes.putAll(votes);
         return copy;
     }
 
     @Override
     @Nullable Object[] values() {
-        return new @Nullable Object[] {isPre, votes, founding};
+        return new @Nullable Object[] {isPre, votes, bootstrap};
     }
 }

@@ -1,6 +1,6 @@
 package dev.pando.core;
 
-import dev.pando.core.CandidateState.Founding;
+import dev.pando.core.CandidateState.Bootstrap;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
@@ -84,8 +84,8 @@ final class Elections {
     }
 
     /** Bootstraps a cluster: the first member elects itself, with no other voter to ask. */
-    void found(long requestId, Configuration initial) {
-        roles.becomeCandidate(new Founding(requestId, initial));
+    void bootstrap(long requestId, Configuration initial) {
+        roles.becomeCandidate(new Bootstrap(requestId, initial));
     }
 
     /**
@@ -207,7 +207,8 @@ final class Elections {
     }
 
     private void decide(CandidateState candidate) {
-        Configuration configuration = candidate.founding != null ? candidate.founding.initial() : state.configuration();
+        Configuration configuration =
+                candidate.bootstrap != null ? candidate.bootstrap.initial() : state.configuration();
         if (Quorum.isQuorum(configuration, id -> candidate.votes.getOrDefault(id, false))) {
             if (candidate.isPre) {
                 campaign(false);
@@ -221,9 +222,9 @@ final class Elections {
 
     private void lead(CandidateState candidate) {
         LeaderState leader = roles.becomeLeader();
-        if (candidate.founding != null) {
-            long index = appending.append(leader, candidate.founding.initial());
-            state.outbox.answer(new Outcome.Reconfiguring(candidate.founding.requestId(), index, leader.term, false));
+        if (candidate.bootstrap != null) {
+            long index = appending.append(leader, candidate.bootstrap.initial());
+            state.outbox.answer(new Outcome.Reconfiguring(candidate.bootstrap.requestId(), index, leader.term, false));
         }
         appending.append(leader, Proposal.noop()); // §3.6.2: so that entries of earlier terms commit
     }

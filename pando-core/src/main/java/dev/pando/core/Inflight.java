@@ -22,7 +22,7 @@ final class Inflight extends ByValue {
     }
 
     /** Returns whether another request may be sent. That request may exceed the byte limit. */
-    boolean hasRoom(CoreOptions options) {
+    boolean hasCapacity(CoreOptions options) {
         return requests.size() < options.maxInflightMessages() && bytes < options.maxInflightBytes();
     }
 

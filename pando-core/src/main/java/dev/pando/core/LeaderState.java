@@ -48,7 +48,7 @@ final class LeaderState extends RoleState {
      * Whether TimeoutNow was sent in this term (§3.10). It may arrive at any time, and that election ignores leader
      * stickiness.
      */
-    boolean hasOrderedElection;
+    boolean hasSentTimeoutNow;
 
     /**
      * Reads that are served together.
@@ -75,7 +75,7 @@ final class LeaderState extends RoleState {
         copy.readBatches.addAll(readBatches);
         copy.transferTarget = transferTarget;
         copy.transferTicks = transferTicks;
-        copy.hasOrderedElection = hasOrderedElection;
+        copy.hasSentTimeoutNow = hasSentTimeoutNow;
         return copy;
     }
 
@@ -93,7 +93,7 @@ final class LeaderState extends RoleState {
             List.copyOf(readBatches),
             transferTarget,
             transferTicks,
-            hasOrderedElection
+            hasSentTimeoutNow
         };
     }
 }

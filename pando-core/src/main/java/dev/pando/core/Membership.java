@@ -20,14 +20,14 @@ final class Membership {
     private final Elections elections;
     private final Appending appending;
     private final Commitment commitment;
-    private final Answering answering;
+    private final FollowerLiveness liveness;
 
     Membership(MemberState state, Elections elections, Appending appending, Commitment commitment) {
         this.state = state;
         this.elections = elections;
         this.appending = appending;
         this.commitment = commitment;
-        answering = new Answering(state);
+        liveness = new FollowerLiveness(state);
     }
 
     void onReconfigure(Event.Reconfigure event) {
@@ -60,7 +60,7 @@ final class Membership {
                 && follower.leader == null;
         boolean isAlone = initial.isVoter(state.self) && initial.servers().size() == 1;
         if (isUnused && isAlone) {
-            elections.found(event.requestId(), initial);
+            elections.bootstrap(event.requestId(), initial);
         } else {
             String detail = isUnused
                     ? "A cluster must be bootstrapped with this member as its only voter."
@@ -74,14 +74,14 @@ final class Membership {
         ConfigurationAt current = state.configurationAt();
         Reconfiguration wanted = event.reconfiguration();
         if (leader.transferTarget != null) {
-            return handingOver();
+            return transferInProgress();
         }
         if (!commitment.hasCommittedInTerm(leader)) {
             return notReady();
         }
         Configuration settled = current.configuration().settled();
         Target target = Target.of(settled, wanted.changes(), state.log::wasRemoved);
-        if (target.nonsense() == null && target.configuration().equals(settled)) {
+        if (target.error() == null && target.configuration().equals(settled)) {
             answer(event.requestId(), current); // also for a retry that is based on the previous configuration
             return null;
         }
@@ -106,15 +106,15 @@ final class Membership {
             return null;
         }
         if (leader.transferTarget != null) {
-            return handingOver();
+            return transferInProgress();
         }
         Obstacle obstacle = obstacle(leader);
         if (obstacle != null) {
             return obstacle;
         }
-        String nonsense = Target.misaddressed(current, moved);
-        if (nonsense != null) {
-            return new Obstacle(Reason.IMPOSSIBLE, nonsense);
+        String error = Target.validateAddress(current, moved);
+        if (error != null) {
+            return new Obstacle(Reason.IMPOSSIBLE, error);
         }
         appending.append(leader, current.withAddress(moved));
         answer(event.requestId(), state.configurationAt());
@@ -129,14 +129,14 @@ final class Membership {
             return null;
         }
         if (leader.transferTarget != null) {
-            return handingOver();
+            return transferInProgress();
         }
         Obstacle obstacle = obstacle(leader);
         if (obstacle != null) {
             return obstacle;
         }
         for (Progress follower : leader.followers.values()) { // includes removed members still being notified
-            if (!event.knownBy().contains(follower.member) || !answering.answers(follower)) {
+            if (!event.knownBy().contains(follower.member) || !liveness.isResponsive(follower)) {
                 return new Obstacle(
                         Reason.UNREACHABLE,
                         "Member " + follower.member.brief() + " has not recently confirmed that it supports protocol level "
@@ -150,13 +150,13 @@ final class Membership {
 
     /** Appends the first configuration on the way to the target. After a joint one, C_new follows automatically. */
     private @Nullable Obstacle step(LeaderState leader, Event.Reconfigure event, Target target) {
-        if (target.nonsense() != null) {
-            return new Obstacle(Reason.IMPOSSIBLE, target.nonsense());
+        if (target.error() != null) {
+            return new Obstacle(Reason.IMPOSSIBLE, target.error());
         }
         Configuration next = state.configuration().stepTo(target.configuration());
-        Obstacle obstacle = answering.newVoters(leader, next);
+        Obstacle obstacle = liveness.newVoters(leader, next);
         if (obstacle == null && !event.reconfiguration().isForced()) {
-            obstacle = answering.quorum(leader, next);
+            obstacle = liveness.quorum(leader, next);
         }
         if (obstacle == null) {
             appending.append(leader, next);
@@ -173,7 +173,7 @@ final class Membership {
                 at.configuration().isJoint()));
     }
 
-    private static Obstacle handingOver() {
+    private static Obstacle transferInProgress() {
         return new Obstacle(Reason.TRANSFERRING, "A leadership transfer is in progress.");
     }
 
@@ -233,7 +233,7 @@ final class Membership {
                 return;
             }
             Progress progress = leader.followers.get(learner.id());
-            if (progress != null && progress.catchUp.isQuick() && answering.mayBeVoter(progress)) {
+            if (progress != null && progress.catchUp.isQuick() && liveness.mayBeVoter(progress)) {
                 appending.append(leader, state.configuration().withPromoted(learner.id()));
                 return;
             }

@@ -39,7 +39,7 @@ final class Progress extends ByValue {
     long sentCommitIndex;
 
     /** The highest read round that the follower has responded to (§6.4). Never decreases. */
-    long answeredRound;
+    long acknowledgedRound;
 
     /** Ticks since the follower's last response, or since the leader was elected or the follower was added. */
     int silentTicks;
@@ -53,7 +53,7 @@ final class Progress extends ByValue {
     long removalIndex;
 
     /** The round from which every request has carried the follower's committed removal, or 0. */
-    long farewellRound;
+    long removalNoticeRound;
 
     /** Ticks since the follower's removal was committed. */
     int removedTicks;
@@ -62,10 +62,10 @@ final class Progress extends ByValue {
      * Set when the follower rejects an index it had acknowledged: the round from which such a rejection cannot be a
      * delayed response. 0 if there was no such rejection.
      */
-    long doubtRound;
+    long lossCheckRound;
 
     /** The match index when that round was opened. A rejection of a later index may still be a delayed response. */
-    long doubtIndex;
+    long lossCheckIndex;
 
     /**
      * Whether the follower has lost entries that it acknowledged. Never reset, though a later leader may not notice.
@@ -90,15 +90,15 @@ final class Progress extends ByValue {
         hasLoadFailed = other.hasLoadFailed;
         isHeartbeatDue = other.isHeartbeatDue;
         sentCommitIndex = other.sentCommitIndex;
-        answeredRound = other.answeredRound;
+        acknowledgedRound = other.acknowledgedRound;
         silentTicks = other.silentTicks;
         hasAnswered = other.hasAnswered;
         catchUp = other.catchUp.copy();
         removalIndex = other.removalIndex;
-        farewellRound = other.farewellRound;
+        removalNoticeRound = other.removalNoticeRound;
         removedTicks = other.removedTicks;
-        doubtRound = other.doubtRound;
-        doubtIndex = other.doubtIndex;
+        lossCheckRound = other.lossCheckRound;
+        lossCheckIndex = other.lossCheckIndex;
         isLacking = other.isLacking;
     }
 
@@ -107,8 +107,8 @@ final class Progress extends ByValue {
     }
 
     /** Returns whether a request with entries may be sent now. */
-    boolean hasRoom(CoreOptions options) {
-        return loadingFrom == 0 && (isPipeline ? inflight.hasRoom(options) : !isAwaiting);
+    boolean hasCapacity(CoreOptions options) {
+        return loadingFrom == 0 && (isPipeline ? inflight.hasCapacity(options) : !isAwaiting);
     }
 
     /** Records that a request ending at {@code lastIndex} was sent. */
@@ -129,12 +129,12 @@ final class Progress extends ByValue {
     }
 
     /** Returns whether the follower is healthy and has everything that the leader has compacted. */
-    boolean mayGiveSnapshot(long baseIndex, CoreOptions options) {
-        return isPipeline && matchIndex >= baseIndex && removalIndex == 0 && !isLacking && !isSilent(options);
+    boolean mayServeSnapshot(long baseIndex, CoreOptions options) {
+        return isPipeline && matchIndex >= baseIndex && removalIndex == 0 && !isLacking && !isUnresponsive(options);
     }
 
     /** Abandons the requests in flight, so that a probe is sent immediately. */
-    void giveUpUnderWay() {
+    void abandonInflight() {
         isPipeline = false;
         isAwaiting = false;
         inflight.clear();
@@ -148,14 +148,14 @@ final class Progress extends ByValue {
     }
 
     /** Returns whether the follower has not responded within an election timeout. */
-    boolean isSilent(CoreOptions options) {
+    boolean isUnresponsive(CoreOptions options) {
         return silentTicks >= options.electionTicks();
     }
 
     void heard(long round) {
         silentTicks = 0;
         hasAnswered = true;
-        answeredRound = Math.max(answeredRound, round);
+        acknowledgedRound = Math.max(acknowledgedRound, round);
     }
 
     /** Records that the follower's log is durable up to {@code index}. */
@@ -172,7 +172,7 @@ final class Progress extends ByValue {
 
     /** Probes from {@code index} on, at once. */
     void probeFrom(long index) {
-        giveUpUnderWay();
+        abandonInflight();
         nextIndex = Math.max(index, matchIndex + 1);
     }
 
@@ -204,15 +204,15 @@ final class Progress extends ByValue {
             hasLoadFailed,
             isHeartbeatDue,
             sentCommitIndex,
-            answeredRound,
+            acknowledgedRound,
             silentTicks,
             hasAnswered,
             catchUp,
             removalIndex,
-            farewellRound,
+            removalNoticeRound,
             removedTicks,
-            doubtRound,
-            doubtIndex,
+            lossCheckRound,
+            lossCheckIndex,
             isLacking
         };
     }

@@ -182,7 +182,7 @@ public final class RaftCore {
      */
     private void resign(LeaderState leader) {
         replication.sendAll(leader);
-        transfers.orderFurthest(leader);
+        transfers.sendTimeoutNowToFurthest(leader);
         roles.becomeFollower();
     }
 
@@ -217,7 +217,7 @@ public final class RaftCore {
         LeaderState leader = state.leading();
         return !state.outbox.isEmpty()
                 || state.ballot.hasChanged()
-                || state.log.hasNews()
+                || state.log.hasOutput()
                 || following.hasResponse()
                 || (leader != null && (!leader.newReads.isEmpty() || replication.hasWork(leader)));
     }
@@ -352,7 +352,7 @@ public final class RaftCore {
      */
     public boolean mayHoldLease() {
         LeaderState leader = state.leading();
-        return leader != null && commitment.hasCommittedInTerm(leader) && state.isVoter() && !leader.hasOrderedElection;
+        return leader != null && commitment.hasCommittedInTerm(leader) && state.isVoter() && !leader.hasSentTimeoutNow;
     }
 
     /**

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftLog extends ByValue {
     /** Entries that all followers have get 1/32 of the cache: a new leader may have to resend some of them. */
-    private static final int UNNEEDED_SHARE = 32;
+    private static final int ACKNOWLEDGED_SHARE = 32;
 
     private final CoreOptions options;
     private final TermRuns terms;
@@ -30,15 +30,15 @@ final class RaftLog extends ByValue {
      * Truncations that may not have reached the disk yet, possibly preceded by a snapshot install. In term order. Empty
      * except briefly after a leader change or a snapshot install.
      */
-    private final List<Cut> cuts = new ArrayList<>();
+    private final List<Truncation> truncations = new ArrayList<>();
 
     /**
-     * The index up to which the current log is durable; at most askedIndex. Decreases only on truncation or restart.
+     * The durable index of the current log; at most requestedIndex. Decreases only on truncation or restart.
      */
     private long durableIndex;
 
     /** The last index requested in a {@link Ready.Persist}. Decreases only on truncation. */
-    private long askedIndex;
+    private long requestedIndex;
 
     /** The snapshot that replaces the log in the next {@link Ready.Persist}, or null. */
     private @Nullable SnapshotPoint restart;
@@ -62,7 +62,7 @@ final class RaftLog extends ByValue {
      * @param next where the log continues; once the current log is written up to here, the truncation is on disk too
      * @param covered the index that becomes durable with the truncation itself: the snapshot's, for a restart
      */
-    private record Cut(long term, long kept, long next, long covered) {}
+    private record Truncation(long term, long kept, long next, long covered) {}
 
     RaftLog(CoreOptions options, StoredLog stored) {
         this.options = options;
@@ -71,7 +71,7 @@ final class RaftLog extends ByValue {
         configurations = new ConfigurationHistory(
                 stored.configurations(), stored.snapshot().removed());
         durableIndex = stored.lastIndex();
-        askedIndex = stored.lastIndex();
+        requestedIndex = stored.lastIndex();
         commitIndex = stored.commitIndex();
         reportedIndex = stored.commitIndex();
         lastTimeMs = stored.lastTimeMs();
@@ -108,9 +108,9 @@ final class RaftLog extends ByValue {
         terms = other.terms.copy();
         cache = other.cache.copy();
         configurations = other.configurations.copy();
-        cuts.addAll(other.cuts);
+        truncations.addAll(other.truncations);
         durableIndex = other.durableIndex;
-        askedIndex = other.askedIndex;
+        requestedIndex = other.requestedIndex;
         restart = other.restart;
         truncateFrom = other.truncateFrom;
         commitIndex = other.commitIndex;
@@ -240,11 +240,11 @@ final class RaftLog extends ByValue {
             throw new InvariantViolation("The leader of term %d conflicts with this log at index %d, but the commit index is %d."
                     .formatted(term, from, commitIndex));
         }
-        if (from <= askedIndex) {
+        if (from <= requestedIndex) {
             truncateFrom = truncateFrom == 0 ? from : Math.min(truncateFrom, from);
-            askedIndex = from - 1;
+            requestedIndex = from - 1;
         }
-        cuts.add(new Cut(term, from - 1, from, 0));
+        truncations.add(new Truncation(term, from - 1, from, 0));
         durableIndex = Math.min(durableIndex, from - 1);
         terms.truncate(from);
         cache.truncate(from);
@@ -259,16 +259,16 @@ final class RaftLog extends ByValue {
      */
     void persisted(long hardTerm, long index, long term) {
         boolean isOurs = matches(index, term);
-        long reached = isOurs ? Math.min(index, askedIndex) : 0;
-        for (Iterator<Cut> rest = cuts.iterator(); rest.hasNext(); ) {
-            Cut cut = rest.next();
-            if (cut.term < hardTerm || (cut.term == hardTerm && isOurs && index >= cut.next)) {
-                reached = Math.max(reached, cut.covered);
+        long reached = isOurs ? Math.min(index, requestedIndex) : 0;
+        for (Iterator<Truncation> rest = truncations.iterator(); rest.hasNext(); ) {
+            Truncation truncation = rest.next();
+            if (truncation.term < hardTerm || (truncation.term == hardTerm && isOurs && index >= truncation.next)) {
+                reached = Math.max(reached, truncation.covered);
                 rest.remove();
             }
         }
-        for (Cut cut : cuts) {
-            reached = Math.min(reached, cut.kept);
+        for (Truncation truncation : truncations) {
+            reached = Math.min(reached, truncation.kept);
         }
         durableIndex = Math.max(durableIndex, reached);
     }
@@ -281,14 +281,14 @@ final class RaftLog extends ByValue {
         if (index <= baseIndex()) {
             return;
         }
-        if (index > Math.min(commitIndex, askedIndex)) {
+        if (index > Math.min(commitIndex, requestedIndex)) {
             throw new InvariantViolation(
                     "The log was compacted up to %d, but is only committed up to %d and written up to %d."
-                            .formatted(index, commitIndex, askedIndex));
+                            .formatted(index, commitIndex, requestedIndex));
         }
         terms.compact(index);
         cache.compact(index);
-        if (cuts.stream().allMatch(cut -> index <= cut.kept)) {
+        if (truncations.stream().allMatch(truncation -> index <= truncation.kept)) {
             durableIndex = Math.max(durableIndex, index);
         }
     }
@@ -305,10 +305,10 @@ final class RaftLog extends ByValue {
         }
         restart = point;
         truncateFrom = 0;
-        cuts.clear(); // they reach the disk before the restart
-        cuts.add(new Cut(term, 0, point.index(), point.index()));
+        truncations.clear(); // they reach the disk before the restart
+        truncations.add(new Truncation(term, 0, point.index(), point.index()));
         durableIndex = 0;
-        askedIndex = point.index();
+        requestedIndex = point.index();
         commitIndex = point.index();
         reportedIndex = point.index();
         lastTimeMs = point.timeMs();
@@ -326,22 +326,22 @@ final class RaftLog extends ByValue {
         configurations.commit(index);
     }
 
-    boolean hasNews() {
-        return restart != null || askedIndex < lastIndex() || truncateFrom != 0 || reportedIndex < commitIndex;
+    boolean hasOutput() {
+        return restart != null || requestedIndex < lastIndex() || truncateFrom != 0 || reportedIndex < commitIndex;
     }
 
     /** Returns what must be persisted since the last call, including a changed hard state, or null if nothing. */
     Ready.@Nullable Persist takePersist(@Nullable HardState changed) {
-        if (changed == null && restart == null && truncateFrom == 0 && askedIndex == lastIndex()) {
+        if (changed == null && restart == null && truncateFrom == 0 && requestedIndex == lastIndex()) {
             return null;
         }
         // The commit hint covers only entries before this batch, so a torn write cannot lose an entry it covers.
-        long hint = Math.min(commitIndex, askedIndex);
+        long hint = Math.min(commitIndex, requestedIndex);
         Ready.Persist persist =
-                new Ready.Persist(changed, restart, truncateFrom, cache.slice(askedIndex + 1, lastIndex()), hint);
+                new Ready.Persist(changed, restart, truncateFrom, cache.slice(requestedIndex + 1, lastIndex()), hint);
         restart = null;
         truncateFrom = 0;
-        askedIndex = lastIndex();
+        requestedIndex = lastIndex();
         return persist;
     }
 
@@ -361,7 +361,7 @@ final class RaftLog extends ByValue {
      */
     void evict(long acknowledgedIndex) {
         long stored = Math.min(durableIndex, reportedIndex);
-        cache.evict(Math.min(stored, acknowledgedIndex), options.cacheBytes() / UNNEEDED_SHARE);
+        cache.evict(Math.min(stored, acknowledgedIndex), options.cacheBytes() / ACKNOWLEDGED_SHARE);
         cache.evict(stored, options.cacheBytes());
     }
 
@@ -371,9 +371,9 @@ final class RaftLog extends ByValue {
             terms,
             cache,
             configurations,
-            cuts,
+            truncations,
             durableIndex,
-            askedIndex,
+            requestedIndex,
             restart,
             truncateFrom,
             commitIndex,

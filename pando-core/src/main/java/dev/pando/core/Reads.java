@@ -49,7 +49,7 @@ final class Reads {
         if (leader.readBatches.isEmpty()) {
             return;
         }
-        long confirmed = Quorum.agreed(state.configuration(), id -> answeredRound(leader, id));
+        long confirmed = Quorum.agreed(state.configuration(), id -> acknowledgedRound(leader, id));
         ReadBatch batch = leader.readBatches.peekFirst();
         while (batch != null && batch.round() <= confirmed) {
             for (long requestId : batch.requestIds()) {
@@ -60,11 +60,11 @@ final class Reads {
         }
     }
 
-    private long answeredRound(LeaderState leader, MemberId voter) {
+    private long acknowledgedRound(LeaderState leader, MemberId voter) {
         if (voter.equals(state.self)) {
             return leader.round;
         }
         Progress progress = leader.followers.get(voter);
-        return progress == null ? 0 : progress.answeredRound;
+        return progress == null ? 0 : progress.acknowledgedRound;
     }
 }

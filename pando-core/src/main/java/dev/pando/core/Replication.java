@@ -47,7 +47,7 @@ final class Replication {
                 return true;
             }
             Progress progress = leader.followers.get(id);
-            return progress != null && !progress.isSilent(state.options);
+            return progress != null && !progress.isUnresponsive(state.options);
         });
     }
 
@@ -61,10 +61,10 @@ final class Replication {
             long agreeing = log.lastIndexWithin(hint, response.hintTerm());
             progress.probeFrom(Math.min(response.index(), agreeing + 1));
         } else if (response.index() > 0 && response.index() <= progress.matchIndex) {
-            doubt(leader, progress, response);
+            checkForLoss(leader, progress, response);
         }
-        boolean isSaidFarewell = progress.farewellRound != 0 && response.round() >= progress.farewellRound;
-        if (isSaidFarewell && response.success()) {
+        boolean knowsOfRemoval = progress.removalNoticeRound != 0 && response.round() >= progress.removalNoticeRound;
+        if (knowsOfRemoval && response.success()) {
             leader.followers.remove(progress.member); // it now knows that its removal is committed
         }
     }
@@ -73,13 +73,13 @@ final class Replication {
      * Handles the rejection of an index that the follower acknowledged in this term. It may be a delayed response, so a
      * new round is opened. A rejection in that round means that the follower has lost the entries.
      */
-    private void doubt(LeaderState leader, Progress progress, AppendResponse response) {
-        if (progress.doubtRound == 0 || response.index() > progress.doubtIndex) {
+    private void checkForLoss(LeaderState leader, Progress progress, AppendResponse response) {
+        if (progress.lossCheckRound == 0 || response.index() > progress.lossCheckIndex) {
             leader.round++;
-            progress.doubtRound = leader.round;
-            progress.doubtIndex = progress.matchIndex;
+            progress.lossCheckRound = leader.round;
+            progress.lossCheckIndex = progress.matchIndex;
             progress.isHeartbeatDue = true;
-        } else if (response.round() >= progress.doubtRound) {
+        } else if (response.round() >= progress.lossCheckRound) {
             progress.isLacking = true;
             state.outbox.send(
                     state.ballot, new Message.Lacking(state.self, progress.member, leader.term, progress.matchIndex));
@@ -99,7 +99,7 @@ final class Replication {
     void onCompacted(LeaderState leader) {
         for (Progress progress : leader.followers.values()) {
             if (progress.needsSnapshot(log.baseIndex())) {
-                progress.giveUpUnderWay();
+                progress.abandonInflight();
             }
         }
     }
@@ -154,16 +154,16 @@ final class Replication {
                 }
                 continue;
             }
-            boolean isSilent = true;
+            boolean sentNothing = true;
             while (hasEntriesToSend(progress)) {
                 List<LogEntry> entries = nextEntries(progress);
                 if (entries == null) {
                     break;
                 }
                 send(leader, progress, entries);
-                isSilent = false;
+                sentNothing = false;
             }
-            if (isSilent && isEmptyRequestDue(progress)) {
+            if (sentNothing && isEmptyRequestDue(progress)) {
                 send(leader, progress, Entries.NONE);
             }
         }
@@ -176,7 +176,7 @@ final class Replication {
     long acknowledgedIndex(LeaderState leader) {
         long acknowledged = log.lastIndex();
         for (Progress progress : leader.followers.values()) {
-            if (!progress.isSilent(state.options) && log.wouldFitInMemory(progress.nextIndex)) {
+            if (!progress.isUnresponsive(state.options) && log.wouldFitInMemory(progress.nextIndex)) {
                 acknowledged = Math.min(acknowledged, progress.matchIndex);
             }
         }
@@ -186,7 +186,7 @@ final class Replication {
     private boolean hasEntriesToSend(Progress progress) {
         return progress.nextIndex <= log.lastIndex()
                 && !progress.needsSnapshot(log.baseIndex())
-                && progress.hasRoom(state.options);
+                && progress.hasCapacity(state.options);
     }
 
     /** Returns whether a request without entries is due: a heartbeat, an empty probe or a commit index update. */
@@ -215,12 +215,12 @@ final class Replication {
     private void send(LeaderState leader, Progress progress, List<LogEntry> entries) {
         long previous = progress.nextIndex - 1;
         long last = previous + entries.size();
-        boolean isFarewell = progress.removalIndex != 0 && progress.removalIndex <= Math.min(last, log.commitIndex());
-        if (!isFarewell) {
-            progress.farewellRound = 0;
-        } else if (progress.farewellRound == 0) {
+        boolean isRemovalNotice = progress.removalIndex != 0 && progress.removalIndex <= Math.min(last, log.commitIndex());
+        if (!isRemovalNotice) {
+            progress.removalNoticeRound = 0;
+        } else if (progress.removalNoticeRound == 0) {
             leader.round++;
-            progress.farewellRound = leader.round;
+            progress.removalNoticeRound = leader.round;
         }
         request(leader, progress, previous, entries);
         progress.sent(last, Entries.bytesOf(entries), log.commitIndex());
@@ -231,7 +231,7 @@ final class Replication {
      * whose removal is committed gets a removal notice instead, since it needs no snapshot.
      */
     private void sendToFetch(LeaderState leader, Progress progress) {
-        progress.farewellRound = 0;
+        progress.removalNoticeRound = 0;
         request(leader, progress, log.baseIndex(), Entries.NONE);
         boolean isRemoved = progress.removalIndex != 0 && progress.removalIndex <= log.commitIndex();
         state.outbox.send(
@@ -260,7 +260,7 @@ final class Replication {
         List<MemberId> able = new ArrayList<>();
         int turn = 0;
         for (Progress progress : leader.followers.values()) {
-            if (progress.mayGiveSnapshot(log.baseIndex(), state.options)) {
+            if (progress.mayServeSnapshot(log.baseIndex(), state.options)) {
                 able.add(progress.member);
             } else if (progress.needsSnapshot(log.baseIndex()) && progress.member.compareTo(needing.member) < 0) {
                 turn++;

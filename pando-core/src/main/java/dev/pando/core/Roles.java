@@ -1,6 +1,6 @@
 package dev.pando.core;
 
-import dev.pando.core.CandidateState.Founding;
+import dev.pando.core.CandidateState.Bootstrap;
 import dev.pando.core.Outcome.Reason;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
@@ -31,9 +31,9 @@ final class Roles {
         state.role = new FollowerState();
         if (before instanceof LeaderState leader) {
             leave(leader);
-        } else if (before instanceof CandidateState candidate && candidate.founding != null) {
+        } else if (before instanceof CandidateState candidate && candidate.bootstrap != null) {
             String detail = "Bootstrapping was abandoned because another member contacted this one.";
-            state.outbox.refuse(state, candidate.founding.requestId(), Reason.NOT_LEADER, detail);
+            state.outbox.refuse(state, candidate.bootstrap.requestId(), Reason.NOT_LEADER, detail);
         }
     }
 
@@ -70,17 +70,17 @@ final class Roles {
     }
 
     /** Increments the term and votes for this member (§3.4). */
-    CandidateState becomeCandidate(@Nullable Founding founding) {
+    CandidateState becomeCandidate(@Nullable Bootstrap bootstrap) {
         enter(state.term() + 1);
         state.ballot.voteFor(state.self);
-        return becomeCandidate(false, founding);
+        return becomeCandidate(false, bootstrap);
     }
 
-    private CandidateState becomeCandidate(boolean isPre, @Nullable Founding founding) {
+    private CandidateState becomeCandidate(boolean isPre, @Nullable Bootstrap bootstrap) {
         if (state.role instanceof LeaderState) {
             throw new InvariantViolation("The leader tried to start an election in term " + state.term() + ".");
         }
-        CandidateState candidate = new CandidateState(isPre, founding);
+        CandidateState candidate = new CandidateState(isPre, bootstrap);
         state.role = candidate;
         state.timer.start(state.random);
         return candidate;

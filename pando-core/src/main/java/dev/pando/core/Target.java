@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param configuration the result of the changes up to the first invalid one
  * @param error why the changes are invalid, or null if they are valid
  */
-record Target(Configuration configuration, @Nullable String nonsense) {
+record Target(Configuration configuration, @Nullable String error) {
 
     /** @param wasRemoved tests whether a member was removed from the cluster earlier */
     static Target of(Configuration current, List<Change> changes, Predicate<MemberId> wasRemoved) {
@@ -28,30 +28,30 @@ record Target(Configuration configuration, @Nullable String nonsense) {
             if (!named.add(member)) {
                 return new Target(next, "Member " + member.brief() + " appears in more than one change.");
             }
-            String nonsense = wasRemoved.test(member) ? lateness(change) : nonsense(next, change);
-            if (nonsense != null) {
-                return new Target(next, nonsense);
+            String error = wasRemoved.test(member) ? validateRemoved(change) : validate(next, change);
+            if (error != null) {
+                return new Target(next, error);
             }
             next = changed(next, change);
         }
-        return new Target(next, changes.isEmpty() ? "There is nothing to change." : misfit(current, next));
+        return new Target(next, changes.isEmpty() ? "There is nothing to change." : validateTarget(current, next));
     }
 
-    private static @Nullable String nonsense(Configuration current, Change change) {
+    private static @Nullable String validate(Configuration current, Change change) {
         if (change instanceof Change.AddLearner add) {
-            return taken(current, add.server());
+            return validateAddition(current, add.server());
         } else if (change instanceof Change.AddReplica add) {
-            return taken(current, add.server());
+            return validateAddition(current, add.server());
         } else if (change instanceof Change.Promote promote) {
-            return absent(current, promote.member());
+            return validatePresent(current, promote.member());
         } else if (change instanceof Change.Demote demote) {
-            return absent(current, demote.member());
+            return validatePresent(current, demote.member());
         }
         return null;
     }
 
     /** A removed member can only be removed again. Any other request for it is stale. */
-    private static @Nullable String lateness(Change change) {
+    private static @Nullable String validateRemoved(Change change) {
         return change instanceof Change.Remove
                 ? null
                 : "Member " + change.member().brief()
@@ -59,12 +59,12 @@ record Target(Configuration configuration, @Nullable String nonsense) {
                                 + "member, with an empty data directory.";
     }
 
-    private static @Nullable String absent(Configuration current, MemberId member) {
+    private static @Nullable String validatePresent(Configuration current, MemberId member) {
         return current.contains(member) ? null : "There is no member " + member.brief() + ".";
     }
 
     /** Returns an error if the id or address is in use. Adding a member again at the same address is a no-op. */
-    private static @Nullable String taken(Configuration current, Server server) {
+    private static @Nullable String validateAddition(Configuration current, Server server) {
         if (current.servers().contains(server)) {
             return null;
         }
@@ -78,8 +78,8 @@ record Target(Configuration configuration, @Nullable String nonsense) {
     }
 
     /** Returns why a member cannot move to the new address, or null if it can. */
-    static @Nullable String misaddressed(Configuration current, Server moved) {
-        String absence = absent(current, moved.id());
+    static @Nullable String validateAddress(Configuration current, Server moved) {
+        String absence = validatePresent(current, moved.id());
         return absence == null ? addressTaken(current, moved) : absence;
     }
 
@@ -116,7 +116,7 @@ record Target(Configuration configuration, @Nullable String nonsense) {
     }
 
     /** Validates the target as a whole, and the C_old,new on the way to it (§4.3). */
-    private static @Nullable String misfit(Configuration current, Configuration target) {
+    private static @Nullable String validateTarget(Configuration current, Configuration target) {
         if (target.voters().isEmpty()) {
             return "The last voter can't be removed or demoted to a replica.";
         }

@@ -28,7 +28,7 @@ final class Transfers {
         } else if (progress == null || !state.configuration().isLastingVoter(target)) {
             String detail = "The transfer target must be a voter other than the leader, but was " + target + ".";
             state.outbox.refuse(state, requestId, Reason.IMPOSSIBLE, detail);
-        } else if (progress.isSilent(state.options)) {
+        } else if (progress.isUnresponsive(state.options)) {
             String detail = "Member " + target.brief() + " has not responded within an election timeout.";
             state.outbox.refuse(state, requestId, Reason.UNREACHABLE, detail);
         } else if (leader.transferTarget != null && !leader.transferTarget.equals(target)) {
@@ -53,7 +53,7 @@ final class Transfers {
             leader.transferTarget = target;
             leader.transferTicks = 0;
             progress.isHeartbeatDue = true;
-            orderIfCaughtUp(leader, progress);
+            sendTimeoutNowIfCaughtUp(leader, progress);
         }
     }
 
@@ -62,7 +62,7 @@ final class Transfers {
         Progress furthest = null;
         for (Progress progress : leader.followers.values()) {
             boolean isCandidate =
-                    state.configuration().isLastingVoter(progress.member) && !progress.isSilent(state.options);
+                    state.configuration().isLastingVoter(progress.member) && !progress.isUnresponsive(state.options);
             if (isCandidate && (furthest == null || progress.matchIndex > furthest.matchIndex)) {
                 furthest = progress;
             }
@@ -73,18 +73,18 @@ final class Transfers {
     /** Continues the transfer when its target acknowledges entries. */
     void onAcknowledged(LeaderState leader, Progress progress) {
         if (progress.member.equals(leader.transferTarget)) {
-            orderIfCaughtUp(leader, progress);
+            sendTimeoutNowIfCaughtUp(leader, progress);
         }
     }
 
-    private void orderIfCaughtUp(LeaderState leader, Progress progress) {
+    private void sendTimeoutNowIfCaughtUp(LeaderState leader, Progress progress) {
         if (progress.matchIndex == state.log.lastIndex()) {
-            order(leader, progress.member);
+            sendTimeoutNow(leader, progress.member);
         }
     }
 
-    private void order(LeaderState leader, MemberId target) {
-        leader.hasOrderedElection = true;
+    private void sendTimeoutNow(LeaderState leader, MemberId target) {
+        leader.hasSentTimeoutNow = true;
         state.outbox.send(state.ballot, new Message.TimeoutNow(state.self, target, leader.term));
     }
 
@@ -100,10 +100,10 @@ final class Transfers {
     }
 
     /** Sends TimeoutNow to the most up-to-date voter, so that stepping down does not cost an election timeout. */
-    void orderFurthest(LeaderState leader) {
+    void sendTimeoutNowToFurthest(LeaderState leader) {
         MemberId target = furthestVoter(leader);
         if (target != null) {
-            order(leader, target);
+            sendTimeoutNow(leader, target);
         }
     }
 }

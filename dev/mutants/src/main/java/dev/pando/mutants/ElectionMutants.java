@@ -69,10 +69,10 @@ final class ElectionMutants {
                             "Elections go by the last configuration known to be committed, not by the last in the log.",
                             CORE.edit(
                                     "Elections",
-                                    "Configuration configuration = candidate.founding != null ? candidate.founding.initial() : state.configuration();",
+                                    "Configuration configuration =\n candidate.bootstrap != null ? candidate.bootstrap.initial() : state.configuration();",
                                     """
-                                    Configuration configuration = candidate.founding != null
-                                            ? candidate.founding.initial()
+                                    Configuration configuration = candidate.bootstrap != null
+                                            ? candidate.bootstrap.initial()
                                             : state.log.committedConfiguration().configuration();
                                     """),
                             CORE.edit("Elections", """
@@ -117,7 +117,7 @@ final class ElectionMutants {
                     CORE.edit("Appending", """
                             if (leader.term != state.term()) {
                                 throw new InvariantViolation(
-                                        "The term became " + state.term() + " under the leader of " + leader.term + ".");
+                                        "The term changed to " + state.term() + " while leading term " + leader.term + ".");
                             }
                             """, "")),
             Mutant.of(
@@ -130,7 +130,7 @@ final class ElectionMutants {
                     CORE.edit("Appending", """
                             if (leader.term != state.term()) {
                                 throw new InvariantViolation(
-                                        "The term became " + state.term() + " under the leader of " + leader.term + ".");
+                                        "The term changed to " + state.term() + " while leading term " + leader.term + ".");
                             }
                             """, ""),
                     CORE.edit(
@@ -160,7 +160,7 @@ final class ElectionMutants {
             Mutant.of(
                     "l4-later-term-ignores-the-leader",
                     "A member in a later term does not tell the leader so, and never comes back.",
-                    CORE.edit("Following", "reject(request, 0); // the sender learns that its term is over", "")),
+                    CORE.edit("Following", "reject(request, 0); // tells the sender that its term is stale", "")),
             Mutant.of(
                     "l4-refused-pre-vote-tells-no-term",
                     "Who is refused a pre-vote does not take over the later term, and asks in vain for ever.",

@@ -247,8 +247,8 @@ final class MembershipMutants {
                     "A follower is told that it lacks what it had acknowledged when a late refusal comes.",
                     CORE.edit(
                             "Replication",
-                            "if (progress.doubtRound == 0 || response.index() > progress.doubtIndex) {",
-                            "if (progress.doubtRound == 0) {")),
+                            "if (progress.lossCheckRound == 0 || response.index() > progress.lossCheckIndex) {",
+                            "if (progress.lossCheckRound == 0) {")),
             Mutant.of(
                     "l1-unreached-address-is-noted",
                     "A new address is noted although nobody has reached the member there.",
@@ -286,7 +286,7 @@ final class MembershipMutants {
                     "A learner is made a voter before it has answered: a wrong address takes the quorum away.",
                     CORE.edit(
                             "Membership",
-                            "if (progress != null && progress.catchUp.isQuick() && answering.mayBeVoter(progress)) {",
+                            "if (progress != null && progress.catchUp.isQuick() && liveness.mayBeVoter(progress)) {",
                             "if (progress != null) {")),
             Mutant.of(
                     "l1-change-takes-the-quorum-away",

@@ -33,17 +33,17 @@ final class ReadMutants {
                     "A leader takes its own word for it that it still leads.",
                     CORE.edit(
                             "Reads",
-                            "long confirmed = Quorum.agreed(state.configuration(), id -> answeredRound(leader, id));",
-                            "long confirmed = answeredRound(leader, state.self);")),
+                            "long confirmed = Quorum.agreed(state.configuration(), id -> acknowledgedRound(leader, id));",
+                            "long confirmed = acknowledgedRound(leader, state.self);")),
             Mutant.of(
                     "s17-read-quorum-is-one-short",
                     "A read is confirmed when one fewer than a majority has answered.",
                     CORE.edit(
                             "Reads",
-                            "long confirmed = Quorum.agreed(state.configuration(), id -> answeredRound(leader, id));",
+                            "long confirmed = Quorum.agreed(state.configuration(), id -> acknowledgedRound(leader, id));",
                             """
                             long[] rounds = state.configuration().voters().stream()
-                                    .mapToLong(voter -> answeredRound(leader, voter.id()))
+                                    .mapToLong(voter -> acknowledgedRound(leader, voter.id()))
                                     .sorted()
                                     .toArray();
                             long confirmed = rounds[Math.min(rounds.length - 1, (rounds.length - 1) / 2 + 1)];
@@ -65,7 +65,7 @@ final class ReadMutants {
             Mutant.of(
                     "s20-lease-outlives-an-order-to-campaign",
                     "A leader that has told another one to campaign, which gets votes at once, goes on by its lease.",
-                    CORE.edit("RaftCore", "&& !leader.hasOrderedElection;", "&& leader.term > 0;")),
+                    CORE.edit("RaftCore", "&& !leader.hasSentTimeoutNow;", "&& leader.term > 0;")),
             Mutant.of(
                     "s20-vote-right-after-a-start",
                     "Whoever has just started gives votes, although it may have heard from a leader just before.",

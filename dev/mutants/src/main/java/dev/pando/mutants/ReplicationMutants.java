@@ -78,8 +78,8 @@ final class ReplicationMutants {
                             "boolean isOurs = matches(index, term);",
                             "boolean isOurs = index <= lastIndex() && term <= lastTerm();"),
                     CORE.edit("RaftLog", """
-                            for (Cut cut : cuts) {
-                                reached = Math.min(reached, cut.kept);
+                            for (Truncation truncation : truncations) {
+                                reached = Math.min(reached, truncation.kept);
                             }
                             """, "")),
             Mutant.of(
@@ -132,9 +132,9 @@ final class ReplicationMutants {
             Mutant.of(
                     "l6-stalled-follower-wedges-the-others",
                     "One follower that has not answered keeps the others from getting entries.",
-                    CORE.edit("Replication", "&& progress.hasRoom(state.options);", """
+                    CORE.edit("Replication", "&& progress.hasCapacity(state.options);", """
                                     && state.role instanceof LeaderState leader
-                                    && leader.followers.values().stream().allMatch(p -> p.hasRoom(state.options));
+                                    && leader.followers.values().stream().allMatch(p -> p.hasCapacity(state.options));
                             """)),
             Mutant.of(
                     "l7-window-is-never-given-back",

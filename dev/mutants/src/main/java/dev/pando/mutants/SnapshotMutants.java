@@ -43,10 +43,10 @@ final class SnapshotMutants {
                     "Who installs a snapshot acknowledges it before its log begins after it.",
                     CORE.edit("RaftLog", """
                             durableIndex = 0;
-                            askedIndex = point.index();
+                            requestedIndex = point.index();
                             """, """
                             durableIndex = point.index();
-                            askedIndex = point.index();
+                            requestedIndex = point.index();
                             """)),
             Mutant.of(
                     "s18-base-has-no-term",

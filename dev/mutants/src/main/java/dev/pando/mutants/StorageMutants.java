@@ -117,7 +117,7 @@ final class StorageMutants {
             Mutant.of(
                     "s21-commit-index-ahead-of-the-log",
                     "What is stored as committed may go beyond what is stored.",
-                    CORE.edit("RaftLog", "long hint = Math.min(commitIndex, askedIndex);", "long hint = commitIndex;"),
+                    CORE.edit("RaftLog", "long hint = Math.min(commitIndex, requestedIndex);", "long hint = commitIndex;"),
                     STORAGE.edit(
                             "wal/write/FrameWriter",
                             "Math.min(context.commitIndex(), after.index()),",

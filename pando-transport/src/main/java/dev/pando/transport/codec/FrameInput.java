@@ -45,7 +45,7 @@ public final class FrameInput {
     }
 
     /** Switches to another stream and buffer size, keeping the bytes already read. */
-    public void goOn(InputStream stream, int bufferBytes) {
+    public void switchTo(InputStream stream, int bufferBytes) {
         this.stream = stream;
         byte[] resized = new byte[Math.max(bufferBytes, limit - position)];
         System.arraycopy(buffer, position, resized, 0, limit - position);

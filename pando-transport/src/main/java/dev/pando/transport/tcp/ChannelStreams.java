@@ -21,7 +21,7 @@ final class ChannelStreams implements AutoCloseable {
     private final Selector readable;
     private final Selector writable;
     private final InputStream input = new Input();
-    private final WaitlessOutput output = new Output();
+    private final NonBlockingOutput output = new Output();
 
     /** @param channel a connected channel, which is switched to non-blocking mode */
     ChannelStreams(SocketChannel channel) throws IOException {
@@ -47,7 +47,7 @@ final class ChannelStreams implements AutoCloseable {
         return input;
     }
 
-    WaitlessOutput output() {
+    NonBlockingOutput output() {
         return output;
     }
 
@@ -130,7 +130,7 @@ final class ChannelStreams implements AutoCloseable {
         }
     }
 
-    private final class Output extends WaitlessOutput {
+    private final class Output extends NonBlockingOutput {
         @Override
         int writeNow(byte[] bytes, int offset, int length) throws IOException {
             return uninterrupted(() -> channel.write(ByteBuffer.wrap(bytes, offset, length)));

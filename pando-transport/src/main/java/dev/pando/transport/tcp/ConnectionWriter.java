@@ -17,7 +17,7 @@ final class ConnectionWriter {
     private static final int BUFFER_BYTES = 128 << 10;
 
     /** The largest batch that a sender writes itself. It fits in the buffer. */
-    private static final int LITTLE_BYTES = BUFFER_BYTES;
+    private static final int INLINE_WRITE_BYTES = BUFFER_BYTES;
 
     private final SendQueue queue;
     private final TimedStream stream;
@@ -57,7 +57,7 @@ final class ConnectionWriter {
 
     /** Sends the queued packets: on the calling thread if that does not block, otherwise by waking the writer. */
     void flush() throws IOException {
-        Queue<SendQueue.Item> taken = stream.canWriteNow() ? queue.takeLittle(LITTLE_BYTES) : null;
+        Queue<SendQueue.Item> taken = stream.canWriteNow() ? queue.takeIfSmall(INLINE_WRITE_BYTES) : null;
         if (taken == null) {
             queue.wakeWriter();
             return;
@@ -65,7 +65,7 @@ final class ConnectionWriter {
         boolean isLeft = false;
         try {
             write(taken);
-            isLeft = !out.flushNow(stream::writeNow) || stream.holdsBack();
+            isLeft = !out.flushNow(stream::writeNow) || stream.hasBuffered();
         } finally {
             queue.done(isLeft);
         }

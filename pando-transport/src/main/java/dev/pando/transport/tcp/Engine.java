@@ -14,8 +14,8 @@ record Engine(
         TcpOptions options,
         Sockets sockets,
         Threads threads,
-        Watch watch,
-        QuietLog quietLog,
+        Watch timer,
+        RateLimitedLog rateLimitedLog,
         TrafficCount traffic,
         @Nullable TlsLayer tls) {
 
@@ -23,9 +23,9 @@ record Engine(
     static Engine of(TcpOptions options, Sockets sockets) {
         CredentialFiles files = files(options);
         Threads threads = new Threads(options.threadFactory());
-        Watch watch = new Watch(options.threadFactory());
-        TlsLayer tls = files == null ? null : new TlsLayer(files, threads, watch);
-        return new Engine(options, sockets, threads, watch, new QuietLog(), new TrafficCount(), tls);
+        Watch timer = new Watch(options.threadFactory());
+        TlsLayer tls = files == null ? null : new TlsLayer(files, threads, timer);
+        return new Engine(options, sockets, threads, timer, new RateLimitedLog(), new TrafficCount(), tls);
     }
 
     private static @Nullable CredentialFiles files(TcpOptions options) {

@@ -10,7 +10,7 @@ import dev.pando.transport.codec.FrameBound;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
-import dev.pando.transport.tls.TlsTroubles;
+import dev.pando.transport.tls.TlsErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * An accepted socket, which must complete the handshake in time to become a connection. It runs on its own thread,
  * which then becomes the connection's reader.
  */
-final class IncomingConnection implements GreetingSlots.Guest {
+final class IncomingConnection implements HandshakeSlots.Pending {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingConnection.class);
 
     private final Engine engine;
@@ -63,10 +63,10 @@ final class IncomingConnection implements GreetingSlots.Guest {
     }
 
     @Override
-    public void giveWay() {
-        engine.quietLog()
+    public void evict() {
+        engine.rateLimitedLog()
                 .info(
-                        QuietLog.Topic.SILENT,
+                        RateLimitedLog.Topic.SILENT,
                         remoteAddress + " was disconnected before completing the handshake, because too many connections "
                                 + "were pending.");
         connection.end(CloseReason.Kind.LOST, "The connection was evicted by newer ones during the handshake.");
@@ -77,22 +77,22 @@ final class IncomingConnection implements GreetingSlots.Guest {
         connection.endClosedHere();
     }
 
-    private void outOfTime() {
-        engine.quietLog()
+    private void onTimeout() {
+        engine.rateLimitedLog()
                 .info(
-                        QuietLog.Topic.SILENT,
+                        RateLimitedLog.Topic.SILENT,
                         remoteAddress + " did not complete the handshake within "
                                 + engine.options().greetingTimeout().toMillis() + " ms and was disconnected.");
         connection.end(CloseReason.Kind.LOST, "The handshake timed out.");
     }
 
     /** A completed handshake: the peer's hello and the input for its further frames. */
-    private record Greeted(Hello hello, FrameInput in) {}
+    private record Accepted(Hello hello, FrameInput in) {}
 
     /** Performs the handshake and, if it succeeds, serves the connection until it ends. */
     void run() {
         try {
-            Greeted greeted = greetInTime();
+            Accepted greeted = handshakeWithTimeout();
             if (greeted != null) {
                 connection.open(greeted.in, FrameBound.open(engine.options().maxEntryBytes()));
                 serve(acceptor.accepted(connection, greeted.hello));
@@ -111,7 +111,7 @@ final class IncomingConnection implements GreetingSlots.Guest {
     private void serve(ConnectionHandler handler) {
         connection.receive(handler);
         leave(); // first, so that the handler can rely on the connection's slot being free
-        connection.tellClosed(handler);
+        connection.notifyClosed(handler);
     }
 
     private void leave() {
@@ -122,30 +122,30 @@ final class IncomingConnection implements GreetingSlots.Guest {
     }
 
     /** @return null if the handshake failed or was rejected */
-    private @Nullable Greeted greetInTime() throws IOException {
-        Watch.Task deadline = engine.watch().after(engine.options().greetingTimeout(), this::outOfTime);
+    private @Nullable Accepted handshakeWithTimeout() throws IOException {
+        Watch.Task deadline = engine.timer().after(engine.options().greetingTimeout(), this::onTimeout);
         try {
-            byte[] beginning = socket.getInputStream().readNBytes(Stranger.BYTES);
-            if (beginning.length < Stranger.BYTES) {
+            byte[] beginning = socket.getInputStream().readNBytes(ForeignProtocol.BYTES);
+            if (beginning.length < ForeignProtocol.BYTES) {
                 return null;
             }
-            listener.hasSpoken(this);
+            listener.onFirstBytes(this);
             InputStream all = new SequenceInputStream(new ByteArrayInputStream(beginning), socket.getInputStream());
-            Stranger stranger = Stranger.of(beginning);
+            ForeignProtocol protocol = ForeignProtocol.of(beginning);
             TlsLayer tls = engine.tls();
             if (tls == null) {
-                return stranger == null ? greet(all) : turnAway(stranger);
+                return protocol == null ? greet(all) : rejectProtocol(protocol);
             }
-            if (stranger == null) {
+            if (protocol == null) {
                 return refuse(new Verdict.Refusal(
                         Verdict.Code.CERTIFICATE,
                         "This member requires TLS: configure certificates with --tls-cert, --tls-key and "
                                 + "--tls-ca, or tls() in Java."));
             }
-            return stranger == Stranger.TLS ? shakeHands(tls, all) : turnAway(stranger);
+            return protocol == ForeignProtocol.TLS ? tlsHandshake(tls, all) : rejectProtocol(protocol);
         } catch (WireFormatException e) {
-            engine.quietLog()
-                    .info(QuietLog.Topic.STRANGER, remoteAddress + " sent an invalid handshake: " + e.getMessage());
+            engine.rateLimitedLog()
+                    .info(RateLimitedLog.Topic.FOREIGN_PROTOCOL, remoteAddress + " sent an invalid handshake: " + e.getMessage());
             return null;
         } finally {
             deadline.cancel();
@@ -153,35 +153,35 @@ final class IncomingConnection implements GreetingSlots.Guest {
         }
     }
 
-    private @Nullable Greeted turnAway(Stranger stranger) throws IOException {
-        engine.quietLog()
-                .info(QuietLog.Topic.STRANGER, stranger.sentence() + " from " + remoteAddress + ". The connection was closed.");
-        sayAndClose(stranger.farewell());
+    private @Nullable Accepted rejectProtocol(ForeignProtocol protocol) throws IOException {
+        engine.rateLimitedLog()
+                .info(RateLimitedLog.Topic.FOREIGN_PROTOCOL, protocol.description() + " from " + remoteAddress + ". The connection was closed.");
+        respondAndClose(protocol.response());
         return null;
     }
 
-    private @Nullable Greeted shakeHands(TlsLayer tls, InputStream raw) throws IOException, WireFormatException {
+    private @Nullable Accepted tlsHandshake(TlsLayer tls, InputStream raw) throws IOException, WireFormatException {
         try {
             TlsStreams streams = tls.accept(connection, raw, socket.getOutputStream());
             connection.secure(streams);
             out = streams.output();
             return greet(streams.input());
         } catch (SSLException e) {
-            engine.quietLog()
+            engine.rateLimitedLog()
                     .info(
-                            QuietLog.Topic.DISTRUSTED,
-                            remoteAddress + " failed the TLS handshake: " + TlsTroubles.inWords(e) + ".");
-            closeAfterLastWords(); // lets the peer read the TLS alert
+                            RateLimitedLog.Topic.UNTRUSTED,
+                            remoteAddress + " failed the TLS handshake: " + TlsErrors.describe(e) + ".");
+            closeAfterResponse(); // lets the peer read the TLS alert
             return null;
         }
     }
 
     /** @return null if the handshake was rejected */
-    private @Nullable Greeted greet(InputStream stream) throws IOException, WireFormatException {
+    private @Nullable Accepted greet(InputStream stream) throws IOException, WireFormatException {
         FrameInput in = new FrameInput(stream, FrameBound.GREETING_BYTES);
         byte[] magic = Handshake.magic();
         if (!Arrays.equals(in.bytes(magic.length), magic)) {
-            return turnAway(Stranger.UNKNOWN);
+            return rejectProtocol(ForeignProtocol.UNKNOWN);
         }
         byte[] frame = in.frame(FrameBound.GREETING_BYTES);
         if (frame == null) {
@@ -193,7 +193,7 @@ final class IncomingConnection implements GreetingSlots.Guest {
             return refuse(refusal);
         }
         out.write(Handshake.encode(verdict));
-        return new Greeted(hello, in);
+        return new Accepted(hello, in);
     }
 
     private Verdict answer(Hello hello) {
@@ -206,17 +206,17 @@ final class IncomingConnection implements GreetingSlots.Guest {
                 : new Verdict.Refusal(Verdict.Code.BUSY, listener.fullMessage());
     }
 
-    private @Nullable Greeted refuse(Verdict.Refusal refusal) throws IOException {
-        engine.quietLog()
-                .info(QuietLog.Topic.REFUSED, remoteAddress + " was rejected: " + refusal.reason());
-        sayAndClose(Handshake.encode(refusal));
+    private @Nullable Accepted refuse(Verdict.Refusal refusal) throws IOException {
+        engine.rateLimitedLog()
+                .info(RateLimitedLog.Topic.REFUSED, remoteAddress + " was rejected: " + refusal.reason());
+        respondAndClose(Handshake.encode(refusal));
         return null;
     }
 
-    private void sayAndClose(byte[] lastWords) throws IOException {
-        if (lastWords.length > 0) {
-            out.write(lastWords);
-            closeAfterLastWords();
+    private void respondAndClose(byte[] response) throws IOException {
+        if (response.length > 0) {
+            out.write(response);
+            closeAfterResponse();
         }
     }
 
@@ -224,8 +224,8 @@ final class IncomingConnection implements GreetingSlots.Guest {
      * Gives the peer a moment to close first. Closing a socket with unread bytes resets the connection, which could
      * discard the final response.
      */
-    private void closeAfterLastWords() throws IOException {
-        Watch.Task deadline = engine.watch().after(engine.options().closeTimeout(), connection::endClosedHere);
+    private void closeAfterResponse() throws IOException {
+        Watch.Task deadline = engine.timer().after(engine.options().closeTimeout(), connection::endClosedHere);
         try {
             socket.shutdownOutput();
             socket.getInputStream().transferTo(OutputStream.nullOutputStream());

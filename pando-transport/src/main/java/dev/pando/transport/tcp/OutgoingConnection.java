@@ -10,7 +10,7 @@ import dev.pando.transport.codec.FrameBound;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
-import dev.pando.transport.tls.TlsTroubles;
+import dev.pando.transport.tls.TlsErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,10 +55,10 @@ final class OutgoingConnection {
                     CloseReason.Kind.PROTOCOL, "The server at " + address + " is not a Pando member. " + e.getMessage());
         } catch (SSLException e) {
             connection.end(CloseReason.refused(new Verdict.Refusal(
-                    Verdict.Code.CERTIFICATE, "The TLS handshake failed with " + address + ": " + TlsTroubles.inWords(e) + ".")));
+                    Verdict.Code.CERTIFICATE, "The TLS handshake with " + address + " failed: " + TlsErrors.describe(e) + ".")));
         } catch (TlsStreams.PlainTextException e) {
             connection.end(CloseReason.refused(new Verdict.Refusal(
-                    Verdict.Code.CERTIFICATE, "The TLS handshake failed with " + address + ": " + e.getMessage() + ".")));
+                    Verdict.Code.CERTIFICATE, "The TLS handshake with " + address + " failed: " + e.getMessage() + ".")));
         } catch (IOException e) {
             connection.lost(e);
         } catch (RuntimeException | Error e) {
@@ -67,7 +67,7 @@ final class OutgoingConnection {
             if (engine.tls() != null) {
                 engine.tls().left(connection);
             }
-            connection.tellClosed(handler);
+            connection.notifyClosed(handler);
         }
     }
 
@@ -135,7 +135,7 @@ final class OutgoingConnection {
     private void greet(Socket socket) throws IOException, WireFormatException {
         FrameInput in;
         Verdict verdict;
-        Watch.Task deadline = engine.watch().after(engine.options().greetingTimeout(), this::outOfTime);
+        Watch.Task deadline = engine.timer().after(engine.options().greetingTimeout(), this::onTimeout);
         try {
             InputStream input = socket.getInputStream();
             OutputStream output = socket.getOutputStream();
@@ -183,7 +183,7 @@ final class OutgoingConnection {
         return Handshake.decodeVerdict(hello, frame);
     }
 
-    private void outOfTime() {
+    private void onTimeout() {
         connection.end(
                 CloseReason.Kind.UNREACHABLE,
                 address + " accepted the connection, but did not respond within "

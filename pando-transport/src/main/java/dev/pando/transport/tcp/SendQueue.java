@@ -124,7 +124,7 @@ final class SendQueue {
      *
      * @return null if the caller has nothing to write
      */
-    @Nullable Queue<Item> takeLittle(long most) {
+    @Nullable Queue<Item> takeIfSmall(long most) {
         lock.lock();
         try {
             if (taken || items.isEmpty()) {

@@ -118,14 +118,14 @@ final class TcpConnection implements Connection {
         OutputStream output = streams == null ? attached.getOutputStream() : streams.output();
         TlsStreams secured = tls;
         if (secured != null) {
-            secured.goOn(input, output);
+            secured.switchTo(input, output);
             input = secured.input();
             output = secured.output();
         }
-        in.goOn(input, READ_BUFFER_BYTES);
+        in.switchTo(input, READ_BUFFER_BYTES);
         ConnectionWriter writer = new ConnectionWriter(queue, output);
         Duration interval = engine.options().keepaliveInterval().dividedBy(2);
-        Watch.Task inspection = engine.watch().every(interval, this::inspect);
+        Watch.Task inspection = engine.timer().every(interval, this::inspect);
         open = new Open(in, maxFrameBytes, writer, inspection, streams);
         engine.threads().start("pando-write " + remoteAddress, () -> write(writer, attached, secured));
         lock.lock();
@@ -162,7 +162,7 @@ final class TcpConnection implements Connection {
             end(CloseReason.Kind.LOST, remoteAddress + " closed the connection.");
         } catch (WireFormatException e) {
             String detail = "Data from " + remoteAddress + " violates the protocol. " + e.getMessage();
-            engine.quietLog().info(QuietLog.Topic.PROTOCOL, detail + " The connection was closed.");
+            engine.rateLimitedLog().info(RateLimitedLog.Topic.PROTOCOL, detail + " The connection was closed.");
             end(CloseReason.Kind.PROTOCOL, detail);
         } catch (IOException e) {
             lost(e);
@@ -178,7 +178,7 @@ final class TcpConnection implements Connection {
     }
 
     /** Notifies the handler that the connection has closed. Called once, as the reader thread's last action. */
-    void tellClosed(ConnectionHandler handler) {
+    void notifyClosed(ConnectionHandler handler) {
         try {
             handler.closed(this, reason());
         } catch (RuntimeException | Error e) {
@@ -350,7 +350,7 @@ final class TcpConnection implements Connection {
         }
         if (wasOpen) {
             queue.finish();
-            engine.watch().after(engine.options().closeTimeout(), this::endClosedHere);
+            engine.timer().after(engine.options().closeTimeout(), this::endClosedHere);
         } else {
             endClosedHere();
         }

@@ -16,16 +16,16 @@ import org.slf4j.LoggerFactory;
 /** Accepts connections on one address and tracks the admitted ones. One thread runs {@link #run}. */
 final class TcpListener implements Transport.Listening {
     private static final Logger LOG = LoggerFactory.getLogger(TcpListener.class);
-    private static final long MIN_PAUSE_MS = 10;
-    private static final long MAX_PAUSE_MS = 1_000;
+    private static final long MIN_BACKOFF_MS = 10;
+    private static final long MAX_BACKOFF_MS = 1_000;
 
     /** Extra connections reserved for members, beyond the limit that clients can exhaust. */
-    private static final int MEMBERS_ROOM = 64;
+    private static final int MEMBER_RESERVE = 64;
 
     private final Engine engine;
     private final ServerSocket server;
     private final Transport.Acceptor acceptor;
-    private final GreetingSlots slots;
+    private final HandshakeSlots slots;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private final ReentrantLock lock = new ReentrantLock();
@@ -37,7 +37,7 @@ final class TcpListener implements Transport.Listening {
         this.engine = engine;
         this.server = server;
         this.acceptor = acceptor;
-        this.slots = new GreetingSlots(engine.options().maxGreeting());
+        this.slots = new HandshakeSlots(engine.options().maxGreeting());
     }
 
     /** Accepts connections until closed. Errors do not end the loop; a growing back-off keeps it from spinning. */
@@ -50,22 +50,22 @@ final class TcpListener implements Transport.Listening {
     }
 
     private void acceptAll() {
-        long pauseMs = MIN_PAUSE_MS;
+        long backoffMs = MIN_BACKOFF_MS;
         while (!isClosed()) {
             try {
                 accept(server.accept());
-                pauseMs = MIN_PAUSE_MS;
+                backoffMs = MIN_BACKOFF_MS;
             } catch (IOException | RuntimeException | Error e) { // Error: out of memory for another thread
                 if (isClosed()) {
                     return;
                 }
-                engine.quietLog()
+                engine.rateLimitedLog()
                         .info(
-                                QuietLog.Topic.ACCEPT,
+                                RateLimitedLog.Topic.ACCEPT,
                                 "A connection to port " + port() + " could not be accepted: " + e
                                         + ". Check the limit on open files.");
-                pause(pauseMs);
-                pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
+                pause(backoffMs);
+                backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
             }
         }
     }
@@ -109,7 +109,7 @@ final class TcpListener implements Transport.Listening {
      * extra capacity that clients cannot use.
      */
     boolean admit(TcpConnection connection, boolean isMember) {
-        int most = engine.options().maxConnections() + (isMember ? MEMBERS_ROOM : 0);
+        int most = engine.options().maxConnections() + (isMember ? MEMBER_RESERVE : 0);
         lock.lock();
         try {
             if (isClosed() || connections.size() >= most) {
@@ -129,8 +129,8 @@ final class TcpListener implements Transport.Listening {
                         + " connections, which is its limit: close some, or raise maxConnections.";
     }
 
-    void hasSpoken(IncomingConnection incoming) {
-        slots.hasSpoken(incoming);
+    void onFirstBytes(IncomingConnection incoming) {
+        slots.onFirstBytes(incoming);
     }
 
     void greeted(IncomingConnection incoming) {
@@ -185,7 +185,7 @@ final class TcpListener implements Transport.Listening {
     /** Waits for the accept thread: the port is free only once that thread has returned from its system call. */
     private void awaitEnd() {
         try {
-            if (!ended.await(MAX_PAUSE_MS, TimeUnit.MILLISECONDS)) {
+            if (!ended.await(MAX_BACKOFF_MS, TimeUnit.MILLISECONDS)) {
                 LOG.warn("Port {} was closed, but may stay in use for a while.", port());
             }
         } catch (InterruptedException e) {

@@ -87,7 +87,7 @@ public final class TcpTransport implements Transport {
         } catch (Error e) { // no thread could be started, so the timer thread notifies the handler
             connection.failed(e);
             forget(connection);
-            engine.watch().after(Duration.ZERO, () -> connection.tellClosed(handler));
+            engine.timer().after(Duration.ZERO, () -> connection.notifyClosed(handler));
         }
         return connection;
     }
@@ -140,6 +140,6 @@ public final class TcpTransport implements Transport {
         if (!haveEnded && !engine.threads().awaitEnd(END_TIMEOUT)) {
             LOG.warn("The transport was closed while a handler had not returned; its thread ends when it does.");
         }
-        engine.watch().end(END_TIMEOUT);
+        engine.timer().end(END_TIMEOUT);
     }
 }

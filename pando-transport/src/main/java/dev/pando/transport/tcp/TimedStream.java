@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimedStream extends OutputStream {
     /** The chunk size, which is also what the JDK passes to one system call. */
-    private static final int PIECE_BYTES = 128 << 10;
+    private static final int CHUNK_BYTES = 128 << 10;
 
     private final OutputStream stream;
 
     /** The same stream if it supports non-blocking writes, otherwise null. */
-    private final @Nullable WaitlessOutput waitless;
+    private final @Nullable NonBlockingOutput nonBlocking;
 
     private volatile boolean writing;
     /** When the current write began or, if none is in progress, when the last one ended. */
@@ -23,32 +23,32 @@ final class TimedStream extends OutputStream {
 
     TimedStream(OutputStream stream) {
         this.stream = stream;
-        this.waitless = stream instanceof WaitlessOutput output ? output : null;
+        this.nonBlocking = stream instanceof NonBlockingOutput output ? output : null;
     }
 
     boolean canWriteNow() {
-        return waitless != null;
+        return nonBlocking != null;
     }
 
     /** Writes without blocking and returns the bytes written; 0 if the stream does not support that. */
     int writeNow(byte[] bytes, int offset, int length) throws IOException {
-        if (waitless == null) {
+        if (nonBlocking == null) {
             return 0;
         }
-        int written = waitless.writeNow(bytes, offset, length);
+        int written = nonBlocking.writeNow(bytes, offset, length);
         sinceNanos = System.nanoTime();
         return written;
     }
 
     /** Returns whether bytes accepted by {@link #writeNow} are still buffered for {@link #flush}. */
-    boolean holdsBack() {
-        return waitless != null && waitless.holdsBack();
+    boolean hasBuffered() {
+        return nonBlocking != null && nonBlocking.hasBuffered();
     }
 
     /** Writes the buffered bytes, blocking as long as necessary. */
     @Override
     public void flush() throws IOException {
-        if (holdsBack()) {
+        if (hasBuffered()) {
             sinceNanos = System.nanoTime();
             writing = true;
             stream.flush();
@@ -75,10 +75,10 @@ final class TimedStream extends OutputStream {
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
         int end = offset + length;
-        for (int from = offset; from < end; from += PIECE_BYTES) {
+        for (int from = offset; from < end; from += CHUNK_BYTES) {
             sinceNanos = System.nanoTime();
             writing = true;
-            stream.write(bytes, from, Math.min(PIECE_BYTES, end - from));
+            stream.write(bytes, from, Math.min(CHUNK_BYTES, end - from));
         }
         sinceNanos = System.nanoTime();
         writing = false;

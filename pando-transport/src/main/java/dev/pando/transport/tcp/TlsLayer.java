@@ -34,10 +34,10 @@ final class TlsLayer {
     /** The connections that completed the TLS handshake and have not {@link #left}. */
     private final Map<TcpConnection, TlsPeer> peers = new ConcurrentHashMap<>();
 
-    TlsLayer(CredentialFiles files, Threads threads, Watch watch) {
+    TlsLayer(CredentialFiles files, Threads threads, Watch timer) {
         this.files = files;
         this.threads = threads;
-        watch.every(files.options().checkInterval(), this::checkAside);
+        timer.every(files.options().checkInterval(), this::checkInBackground);
     }
 
     TlsOptions options() {
@@ -53,17 +53,17 @@ final class TlsLayer {
         check();
         Credentials credentials = files.current();
         String host = target.host().isEmpty() ? "127.0.0.1" : target.host();
-        return shakeHands(connection, credentials, credentials.dial(host, target.port()), in, out);
+        return tlsHandshake(connection, credentials, credentials.dial(host, target.port()), in, out);
     }
 
     /** Performs the TLS handshake as the server. Fails like {@link #dial}. */
     TlsStreams accept(TcpConnection connection, InputStream in, OutputStream out) throws IOException {
         check();
         Credentials credentials = files.current();
-        return shakeHands(connection, credentials, credentials.accept(), in, out);
+        return tlsHandshake(connection, credentials, credentials.accept(), in, out);
     }
 
-    private TlsStreams shakeHands(
+    private TlsStreams tlsHandshake(
             TcpConnection connection, Credentials used, SSLEngine engine, InputStream in, OutputStream out)
             throws IOException {
         TlsStreams streams = new TlsStreams(engine, in, out);
@@ -125,7 +125,7 @@ final class TlsLayer {
     }
 
     /** Checks the files on a separate thread, because the timer thread must not block. */
-    private void checkAside() {
+    private void checkInBackground() {
         if (isChecking.getAndSet(true)) {
             return;
         }

@@ -17,7 +17,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * TLS streams built on an {@code SSLEngine}. Unlike an {@code SSLSocket}, they support non-blocking writes of small
- * batches ({@link WaitlessOutput}). Data written together is sent together, in records of at most 16 KiB.
+ * batches ({@link NonBlockingOutput}). Data written together is sent together, in records of at most 16 KiB.
  *
  * <p>One thread performs the handshake first. After that one thread reads, and one thread at a time writes.
  */
@@ -60,7 +60,7 @@ final class TlsStreams {
     }
 
     /** Switches to other raw streams of the same connection. */
-    void goOn(InputStream rawInput, OutputStream rawOutput) {
+    void switchTo(InputStream rawInput, OutputStream rawOutput) {
         this.rawInput = rawInput;
         this.rawOutput = rawOutput;
     }
@@ -69,7 +69,7 @@ final class TlsStreams {
         return input;
     }
 
-    WaitlessOutput output() {
+    NonBlockingOutput output() {
         return output;
     }
 
@@ -87,7 +87,7 @@ final class TlsStreams {
             }
             recordBytes = engine.getSession().getPacketBufferSize();
         } catch (SSLException e) {
-            sayWhy(e);
+            sendAlert(e);
             throw e;
         }
     }
@@ -111,7 +111,7 @@ final class TlsStreams {
     }
 
     /** Sends the engine's pending alert to the peer. */
-    private void sayWhy(SSLException trouble) {
+    private void sendAlert(SSLException trouble) {
         try {
             if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
                 output.flight();
@@ -183,7 +183,7 @@ final class TlsStreams {
                         if (count > 0) {
                             return count;
                         }
-                        if (!decryptAside()) {
+                        if (!decryptToSpare()) {
                             return -1;
                         }
                     }
@@ -208,7 +208,7 @@ final class TlsStreams {
          *
          * @return false if the peer has closed the connection
          */
-        private boolean decryptAside() throws IOException {
+        private boolean decryptToSpare() throws IOException {
             int needed = engine.getSession().getApplicationBufferSize();
             ByteBuffer buffer = left.capacity() >= needed ? left.clear() : ByteBuffer.allocate(needed);
             SSLEngineResult.Status status = decrypt(buffer);
@@ -250,7 +250,7 @@ final class TlsStreams {
         }
     }
 
-    private final class Output extends WaitlessOutput {
+    private final class Output extends NonBlockingOutput {
         private byte[] array = new byte[recordBytes];
         /** The start of the encrypted bytes that are not yet written. */
         private int begin;
@@ -285,7 +285,7 @@ final class TlsStreams {
         }
 
         @Override
-        boolean holdsBack() {
+        boolean hasBuffered() {
             return begin < end;
         }
 
@@ -336,8 +336,8 @@ final class TlsStreams {
 
         /** @return whether nothing is left */
         private boolean drainNow() throws IOException {
-            if (begin < end && rawOutput instanceof WaitlessOutput waitless) {
-                begin += waitless.writeNow(array, begin, end - begin);
+            if (begin < end && rawOutput instanceof NonBlockingOutput nonBlocking) {
+                begin += nonBlocking.writeNow(array, begin, end - begin);
             }
             if (begin < end) {
                 return false;

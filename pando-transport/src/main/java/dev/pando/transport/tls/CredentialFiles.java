@@ -25,7 +25,7 @@ public final class CredentialFiles {
     /** The file contents last found unusable, or null. */
     private @Nullable PemFiles rejected;
 
-    private String complaint = "";
+    private String lastError = "";
 
     /** The credentials whose coming expiry was already logged. */
     private @Nullable Credentials expiring;
@@ -61,13 +61,13 @@ public final class CredentialFiles {
         try {
             PemFiles found = PemFiles.read(options);
             if (found.equals(used)) {
-                complaint = "";
+                lastError = "";
                 rejected = null;
                 return false;
             }
             return !found.equals(rejected) && take(found);
         } catch (UnusableFileException e) {
-            complain(e);
+            logError(e);
             return false;
         } finally {
             lock.unlock();
@@ -80,7 +80,7 @@ public final class CredentialFiles {
         try {
             rejected = null;
             boolean hasChanged = refresh();
-            announceEnd();
+            warnOfExpiry();
             return hasChanged;
         } finally {
             lock.unlock();
@@ -91,7 +91,7 @@ public final class CredentialFiles {
      * Warns before the certificate expires. Open connections outlive it, so expiry would go unnoticed until a
      * reconnect.
      */
-    private void announceEnd() {
+    private void warnOfExpiry() {
         Credentials now = current;
         if (!now.equals(expiring) && now.expiresWithin(NOTICE)) {
             expiring = now;
@@ -104,15 +104,15 @@ public final class CredentialFiles {
         current = Credentials.of(options, found, ownHost);
         rejected = null;
         used = found;
-        complaint = "";
+        lastError = "";
         LOG.info("New TLS files are in use: {}.", current);
         return true;
     }
 
-    private void complain(UnusableFileException e) {
-        if (!e.getMessage().equals(complaint)) {
-            complaint = e.getMessage();
-            LOG.warn("The new TLS files can't be used; the previous ones stay in use. {}", complaint);
+    private void logError(UnusableFileException e) {
+        if (!e.getMessage().equals(lastError)) {
+            lastError = e.getMessage();
+            LOG.warn("The new TLS files can't be used; the previous ones stay in use. {}", lastError);
         }
     }
 }

@@ -27,7 +27,7 @@ public final class Credentials {
     private final TlsOptions options;
     private final X509Certificate certificate;
     private final int authorities;
-    private final OwnKey key;
+    private final SingleKeyManager key;
     private final PeerTrust trust;
 
     private Credentials(
@@ -36,7 +36,7 @@ public final class Credentials {
         this.options = options;
         this.certificate = chain.get(0);
         this.authorities = authorities.size();
-        this.key = new OwnKey(chain, key);
+        this.key = new SingleKeyManager(chain, key);
         this.trust = new PeerTrust(options.authorities(), authorities, options.memberMark());
     }
 
@@ -62,7 +62,7 @@ public final class Credentials {
                     e);
         }
         if (ownHost != null) {
-            credentials.rehearse(ownHost);
+            credentials.verifyOwnCertificate(ownHost);
         }
         return credentials;
     }
@@ -71,13 +71,13 @@ public final class Credentials {
      * Runs a handshake against itself, so that a member with an untrusted certificate fails at startup and not later on
      * its peers.
      */
-    private void rehearse(String ownHost) throws UnusableFileException {
+    private void verifyOwnCertificate(String ownHost) throws UnusableFileException {
         try {
-            Rehearsal.run(dial(ownHost, 0), accept());
+            SelfHandshake.run(dial(ownHost, 0), accept());
         } catch (SSLException e) {
             throw new UnusableFileException(
                     "Other members would not trust this member at " + ownHost + " with " + options.certificate() + ": "
-                            + TlsTroubles.inWords(e) + ".",
+                            + TlsErrors.describe(e) + ".",
                     e);
         }
     }

@@ -60,7 +60,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         try {
             pkix.checkClientTrusted(chain, exchange, engine);
         } catch (CertificateException e) {
-            throw inWords(chain, e);
+            throw describe(chain, e);
         }
     }
 
@@ -70,7 +70,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         try {
             pkix.checkServerTrusted(chain, exchange, engine);
         } catch (CertificateException e) {
-            throw isTrusted(chain) ? otherName(chain, engine) : inWords(chain, e);
+            throw isTrusted(chain) ? otherName(chain, engine) : describe(chain, e);
         }
         if (!PeerNames.of(chain[0]).isMember(memberMark)) {
             throw new CertificateException(
@@ -94,7 +94,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
                 + PeerNames.of(chain[0]) + "; connect using one of those names, or set the expected name (--tls-name)");
     }
 
-    private CertificateException inWords(X509Certificate[] chain, CertificateException e) {
+    private CertificateException describe(X509Certificate[] chain, CertificateException e) {
         X509Certificate first = chain[0];
         try {
             first.checkValidity();

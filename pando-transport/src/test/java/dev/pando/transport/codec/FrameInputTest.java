@@ -78,9 +78,9 @@ final class FrameInputTest {
         ByteArrayInputStream bytes = new ByteArrayInputStream(stream);
         FrameInput in = new FrameInput(bytes, 64);
         assertThat(in.frame(100)).hasSize(9);
-        in.goOn(bytes, 4_096);
+        in.switchTo(bytes, 4_096);
         assertThat(in.frame(100)).hasSize(20);
-        in.goOn(bytes, 8);
+        in.switchTo(bytes, 8);
         assertThat(in.frame(100)).hasSize(30);
         assertThat(in.frame(100)).hasSize(40);
         assertThat(in.frame(10_000)).hasSize(5_000);

@@ -45,7 +45,7 @@ final class ConnectionWriterTest {
     }
 
     /** Takes so much without waiting. */
-    private static final class Narrow extends WaitlessOutput {
+    private static final class Narrow extends NonBlockingOutput {
         private final ByteArrayOutputStream now = new ByteArrayOutputStream();
         private final ByteArrayOutputStream later = new ByteArrayOutputStream();
         private int room;

@@ -97,8 +97,8 @@ final class SendQueueTest {
     void whatIsLittleIsTakenByWhoeverHasIt() {
         queue.offer(1, PACKET, 30);
         queue.offer(2, PACKET, 30);
-        assertThat(queue.takeLittle(59)).isNull();
-        assertThat(queue.takeLittle(60)).extracting(SendQueue.Item::group).containsExactly(1L, 2L);
+        assertThat(queue.takeIfSmall(59)).isNull();
+        assertThat(queue.takeIfSmall(60)).extracting(SendQueue.Item::group).containsExactly(1L, 2L);
     }
 
     @Test
@@ -106,10 +106,10 @@ final class SendQueueTest {
         queue.offer(1, PACKET, 30);
         Queue<SendQueue.Item> first = take();
         queue.offer(2, PACKET, 30);
-        assertThat(queue.takeLittle(100)).isNull();
+        assertThat(queue.takeIfSmall(100)).isNull();
         first.clear();
         queue.done(false);
-        assertThat(queue.takeLittle(100)).extracting(SendQueue.Item::group).containsExactly(2L);
+        assertThat(queue.takeIfSmall(100)).extracting(SendQueue.Item::group).containsExactly(2L);
     }
 
     @Test
@@ -118,7 +118,7 @@ final class SendQueueTest {
         take().clear();
         queue.done(true);
         queue.offer(2, PACKET, 30);
-        assertThat(queue.takeLittle(100)).isNull(); // it would overtake what is left
+        assertThat(queue.takeIfSmall(100)).isNull(); // it would overtake what is left
         assertThat(take()).extracting(SendQueue.Item::group).containsExactly(2L);
     }
 

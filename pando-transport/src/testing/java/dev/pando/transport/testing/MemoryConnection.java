@@ -72,13 +72,13 @@ final class MemoryConnection implements Connection {
         });
         network.scheduler().schedule(there.delayNanos(), () -> {
             if (state == State.CONNECTING && !there.isCut() && !back.isCut()) {
-                knock(said, target, address.port(), localAddress, there, back);
+                deliverHello(said, target, address.port(), localAddress, there, back);
             }
         });
     }
 
     /** Delivers the hello to the other host. */
-    private void knock(Hello said, String target, int port, String localAddress, Link there, Link back) {
+    private void deliverHello(Hello said, String target, int port, String localAddress, Link there, Link back) {
         MemoryTransport other = network.find(target);
         MemoryListener listener = other == null ? null : other.listener(port);
         if (listener == null) {
@@ -166,7 +166,7 @@ final class MemoryConnection implements Connection {
         abandon(CloseReason.Kind.LOST, remoteAddress + " closed the connection.");
     }
 
-    void heardNothing() {
+    void onPeerTimeout() {
         abandon(CloseReason.Kind.LOST, "No data was received from " + remoteAddress + " within the peer timeout.");
     }
 
@@ -230,15 +230,15 @@ final class MemoryConnection implements Connection {
         byte[] frame = FrameCodec.encode(group, packet);
         NetworkTap tap = network.tap();
         long number = tap == null || otherHost == null ? Pipe.UNSEEN : tap.sent(transport.host(), otherHost, packet);
-        if (PacketFaults.mayBefall(packet)) {
-            putAsFaultsHaveIt(frame, number);
+        if (PacketFaults.appliesTo(packet)) {
+            putWithFaults(frame, number);
         } else {
             out().put(frame, number);
         }
         return true;
     }
 
-    private void putAsFaultsHaveIt(byte[] frame, long number) {
+    private void putWithFaults(byte[] frame, long number) {
         PacketFaults faults = network.packetFaults();
         if (happens(faults.lostPerMille())) {
             return;

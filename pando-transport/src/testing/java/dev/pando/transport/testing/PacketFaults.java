@@ -18,7 +18,7 @@ public record PacketFaults(int lostPerMille, int repeatedPerMille, int latePerMi
     /** The delay of a late packet, as a multiple of the normal delay. */
     static final int LATENESS = 20;
 
-    static boolean mayBefall(Packet packet) {
+    static boolean appliesTo(Packet packet) {
         return packet instanceof Packet.Raft;
     }
 }

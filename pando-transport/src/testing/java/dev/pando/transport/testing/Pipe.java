@@ -124,7 +124,7 @@ final class Pipe {
         long number = link.cutNumber();
         network.scheduler().schedule(network.options().peerTimeoutNanos(), () -> {
             if (!done && link.isStillCut(number)) {
-                receiver.heardNothing();
+                receiver.onPeerTimeout();
             }
         });
     }

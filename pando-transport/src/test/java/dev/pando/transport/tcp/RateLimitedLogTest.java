@@ -2,15 +2,15 @@ package dev.pando.transport.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.transport.tcp.QuietLog.Topic;
+import dev.pando.transport.tcp.RateLimitedLog.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class QuietLogTest {
+final class RateLimitedLogTest {
     private static final long SECOND = 1_000_000_000;
 
-    private final QuietLog log = new QuietLog();
+    private final RateLimitedLog log = new RateLimitedLog();
 
     @Test
     void whatGoesOnForADayIsSaidEverMoreSeldom() {
@@ -28,7 +28,7 @@ final class QuietLogTest {
     void afterSomePeaceItIsNewsAgain() {
         assertThat(log.isDue(Topic.REFUSED, SECOND)).isTrue();
         assertThat(log.isDue(Topic.REFUSED, 2 * SECOND)).isFalse();
-        assertThat(log.isDue(Topic.STRANGER, 2 * SECOND)).isTrue();
+        assertThat(log.isDue(Topic.FOREIGN_PROTOCOL, 2 * SECOND)).isTrue();
         assertThat(log.isDue(Topic.REFUSED, 12 * SECOND)).isTrue();
         assertThat(log.isDue(Topic.REFUSED, 22 * SECOND))
                 .as("the pause is 20 s now")

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * certificate gives a clearer error than a missing one. A key store would also work, but would spend about 100 ms
  * encrypting the key needlessly.
  */
-final class OwnKey extends X509ExtendedKeyManager {
+final class SingleKeyManager extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";
 
     private final List<X509Certificate> chain;
     private final PrivateKey key;
 
-    OwnKey(List<X509Certificate> chain, PrivateKey key) {
+    SingleKeyManager(List<X509Certificate> chain, PrivateKey key) {
         this.chain = List.copyOf(chain);
         this.key = key;
     }

@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
  * Tracks which followers have responded to the leader within an election timeout, and rejects configurations that
  * depend on unresponsive ones: an absent voter can cost the cluster its quorum.
  */
-final class Answering {
+final class FollowerLiveness {
     private final MemberState state;
 
-    Answering(MemberState state) {
+    FollowerLiveness(MemberState state) {
         this.state = state;
     }
 
     /** Returns whether a non-voter may be promoted: it responds and has the current configuration (§4.2.1). */
     boolean mayBeVoter(Progress follower) {
-        return answers(follower)
+        return isResponsive(follower)
                 && follower.matchIndex >= state.configurationAt().index();
     }
 
     /** Returns whether the follower has responded recently in this term and has not lost acknowledged entries. */
-    boolean answers(Progress follower) {
-        return follower.hasAnswered && !follower.isSilent(state.options) && !follower.isLacking;
+    boolean isResponsive(Progress follower) {
+        return follower.hasAnswered && !follower.isUnresponsive(state.options) && !follower.isLacking;
     }
 
     /** Returns why one of the voters that {@code next} adds cannot be promoted yet, or null if all of them can. */
@@ -38,7 +38,7 @@ final class Answering {
             Progress progress = leader.followers.get(voter.id());
             boolean isMissing = progress == null || !mayBeVoter(progress);
             if (isMissing && !state.configuration().isVoter(voter.id())) {
-                return progress != null && progress.isSilent(state.options)
+                return progress != null && progress.isUnresponsive(state.options)
                         ? new Obstacle(
                                 Reason.WOULD_LOSE_QUORUM,
                                 "A member must be reachable to become a voter, but " + named(List.of(voter))
@@ -54,7 +54,7 @@ final class Answering {
      * is joint, §4.3). A newly elected leader may not know yet. Returns null if the check passes.
      */
     @Nullable Obstacle quorum(LeaderState leader, Configuration next) {
-        Predicate<MemberId> isHeard = id -> is(leader, id, this::answers);
+        Predicate<MemberId> isHeard = id -> is(leader, id, this::isResponsive);
         if (next.voters().equals(state.configuration().voters()) || Quorum.isQuorum(next, isHeard)) {
             return null;
         }
@@ -63,7 +63,7 @@ final class Answering {
                 .distinct()
                 .sorted()
                 .toList();
-        if (Quorum.isQuorum(next, id -> is(leader, id, progress -> !progress.isSilent(state.options)))) {
+        if (Quorum.isQuorum(next, id -> is(leader, id, progress -> !progress.isUnresponsive(state.options)))) {
             return new Obstacle(Reason.NOT_READY, "The leader has not yet received a response from " + named(unheard) + ".");
         }
         return new Obstacle(

@@ -17,20 +17,20 @@ import org.jspecify.annotations.Nullable;
  * address with the most pending connections, so a flood mostly evicts itself. Among those, connections that have sent
  * nothing go first, and then the oldest.
  */
-final class GreetingSlots {
+final class HandshakeSlots {
     private final int max;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition left = lock.newCondition();
 
     /** In arrival order. Guarded by the lock. */
-    private final Map<Guest, Standing> guests = new LinkedHashMap<>();
+    private final Map<Pending, Stage> slots = new LinkedHashMap<>();
 
-    GreetingSlots(int max) {
+    HandshakeSlots(int max) {
         this.max = max;
     }
 
     /** The progress of a pending connection. */
-    private enum Standing {
+    private enum Stage {
         SILENT,
         SPEAKING,
         /** The connection is being evicted. */
@@ -38,67 +38,67 @@ final class GreetingSlots {
     }
 
     /** A connection that has not completed the handshake. */
-    interface Guest {
+    interface Pending {
         /** Returns the peer's address. */
         InetAddress from();
 
         /** Closes the connection soon because too many are pending. Must not block. */
-        void giveWay();
+        void evict();
 
         /** Closes the connection soon because the listener is closing. Must not block. */
         void dismiss();
     }
 
     /** Takes a slot. If none is free, evicts a connection and waits until it has left. */
-    void enter(Guest guest) {
+    void enter(Pending pending) {
         lock.lock();
         try {
-            while (guests.size() >= max) {
-                sendOneAway();
-                if (guests.size() >= max) { // unless it left at once
+            while (slots.size() >= max) {
+                evictOne();
+                if (slots.size() >= max) { // unless it left at once
                     left.awaitUninterruptibly();
                 }
             }
-            guests.put(guest, Standing.SILENT);
+            slots.put(pending, Stage.SILENT);
         } finally {
             lock.unlock();
         }
     }
 
-    private void sendOneAway() {
-        Guest one = whoIsInTheWay();
+    private void evictOne() {
+        Pending one = chooseVictim();
         if (one != null) {
-            guests.put(one, Standing.LEAVING);
-            one.giveWay();
+            slots.put(one, Stage.LEAVING);
+            one.evict();
         }
     }
 
-    private @Nullable Guest whoIsInTheWay() {
-        List<Guest> staying = guests.keySet().stream()
-                .filter(guest -> guests.get(guest) != Standing.LEAVING)
+    private @Nullable Pending chooseVictim() {
+        List<Pending> staying = slots.keySet().stream()
+                .filter(pending -> slots.get(pending) != Stage.LEAVING)
                 .toList();
-        Map<InetAddress, Long> crowds =
-                staying.stream().collect(Collectors.groupingBy(Guest::from, Collectors.counting()));
-        Function<Guest, Long> crowd = guest -> crowds.getOrDefault(guest.from(), 0L);
+        Map<InetAddress, Long> countsByAddress =
+                staying.stream().collect(Collectors.groupingBy(Pending::from, Collectors.counting()));
+        Function<Pending, Long> countAtAddress = pending -> countsByAddress.getOrDefault(pending.from(), 0L);
         return staying.stream() // ties go to the oldest
-                .min(Comparator.comparing(crowd).reversed().thenComparing(guests::get))
+                .min(Comparator.comparing(countAtAddress).reversed().thenComparing(slots::get))
                 .orElse(null);
     }
 
     /** Records that the connection has sent data. */
-    void hasSpoken(Guest guest) {
+    void onFirstBytes(Pending pending) {
         lock.lock();
         try {
-            guests.replace(guest, Standing.SILENT, Standing.SPEAKING);
+            slots.replace(pending, Stage.SILENT, Stage.SPEAKING);
         } finally {
             lock.unlock();
         }
     }
 
-    void leave(Guest guest) {
+    void leave(Pending pending) {
         lock.lock();
         try {
-            guests.remove(guest);
+            slots.remove(pending);
             left.signal();
         } finally {
             lock.unlock();
@@ -109,7 +109,7 @@ final class GreetingSlots {
     void clear() {
         lock.lock();
         try {
-            List.copyOf(guests.keySet()).forEach(Guest::dismiss);
+            List.copyOf(slots.keySet()).forEach(Pending::dismiss);
         } finally {
             lock.unlock();
         }

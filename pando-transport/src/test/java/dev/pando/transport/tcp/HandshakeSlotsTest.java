@@ -9,12 +9,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Who gives way when too many have not greeted. */
-final class GreetingSlotsTest {
-    private final GreetingSlots slots = new GreetingSlots(3);
+final class HandshakeSlotsTest {
+    private final HandshakeSlots slots = new HandshakeSlots(3);
     private final List<String> events = new ArrayList<>();
 
     /** Leaves as soon as it is asked to. */
-    private final class Polite implements GreetingSlots.Guest {
+    private final class Polite implements HandshakeSlots.Pending {
         private final String name;
         private final int host;
 
@@ -37,7 +37,7 @@ final class GreetingSlotsTest {
         }
 
         @Override
-        public void giveWay() {
+        public void evict() {
             events.add(name + " gives way");
             slots.leave(this);
         }
@@ -60,7 +60,7 @@ final class GreetingSlotsTest {
     void whoHasSpokenGivesWayAfterThoseWhoHaveNot() {
         Polite a = new Polite("a");
         slots.enter(a);
-        slots.hasSpoken(a);
+        slots.onFirstBytes(a);
         for (String name : List.of("b", "c", "d", "e")) {
             slots.enter(new Polite(name));
         }
@@ -73,7 +73,7 @@ final class GreetingSlotsTest {
         for (String name : List.of("a", "b", "c", "d", "e")) {
             Polite crowd = new Polite(name, 1);
             slots.enter(crowd);
-            slots.hasSpoken(crowd);
+            slots.onFirstBytes(crowd);
         }
         assertThat(events).containsExactly("a gives way", "b gives way", "c gives way");
     }

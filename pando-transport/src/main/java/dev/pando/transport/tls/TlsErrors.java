@@ -4,13 +4,13 @@ import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 
 /** Explains why a TLS handshake failed. */
-public final class TlsTroubles {
+public final class TlsErrors {
     private static final String ALERT = "Received fatal alert: ";
 
-    private TlsTroubles() {}
+    private TlsErrors() {}
 
     /** Returns the reason as a clause to follow a colon, without a final period. */
-    public static String inWords(SSLException trouble) {
+    public static String describe(SSLException trouble) {
         for (Throwable cause = trouble.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException certificate) {
                 return String.valueOf(certificate.getMessage());

@@ -6,12 +6,12 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
 /** Runs a TLS handshake between two engines in memory. A handshake that fails here would fail over the network. */
-final class Rehearsal {
+final class SelfHandshake {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
     /** More steps than any real handshake needs, so that a bug cannot cause an endless loop. */
     private static final int MAX_STEPS = 1_000;
 
-    private Rehearsal() {}
+    private SelfHandshake() {}
 
     static void run(SSLEngine client, SSLEngine server) throws SSLException {
         ByteBuffer toServer = ByteBuffer.allocate(4 * client.getSession().getPacketBufferSize());

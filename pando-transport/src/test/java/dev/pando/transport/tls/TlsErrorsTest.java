@@ -6,7 +6,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class TlsTroublesTest {
+final class TlsErrorsTest {
     /** The messages are those of JDK 17 and JDK 25. */
     @ParameterizedTest
     @ValueSource(
@@ -15,7 +15,7 @@ final class TlsTroublesTest {
                 "(certificate_unknown) Received fatal alert: certificate_unknown"
             })
     void anAlertFromThePeerIsExplainedOnEveryJdk(String message) {
-        assertThat(TlsTroubles.inWords(new SSLHandshakeException(message)))
+        assertThat(TlsErrors.describe(new SSLHandshakeException(message)))
                 .isEqualTo("the peer rejected this side's certificate or TLS version (certificate_unknown); see the "
                         + "peer's log for the reason");
     }

@@ -7,35 +7,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A rate-limited log for events that remote peers can cause, so that flooding the port cannot flood the log. */
-final class QuietLog {
+final class RateLimitedLog {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
     private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long LONGEST_PAUSE_NANOS = Duration.ofHours(1).toNanos();
 
-    private final Map<Topic, Said> said = new ConcurrentHashMap<>();
-    private final Map<Topic, Integer> kept = new ConcurrentHashMap<>();
+    private final Map<Topic, Logged> logged = new ConcurrentHashMap<>();
+    private final Map<Topic, Integer> suppressed = new ConcurrentHashMap<>();
 
     /** When a topic was last logged, and the interval before it may be logged again. */
-    private record Said(long nanos, long pauseNanos) {
+    private record Logged(long nanos, long pauseNanos) {
         boolean isOver(long now) {
             return now - nanos >= pauseNanos;
         }
 
         /** Doubles the interval if the events have continued, and resets it otherwise. */
-        Said again(long now) {
+        Logged again(long now) {
             boolean hasEnded = now - nanos >= 4 * pauseNanos;
-            return new Said(now, hasEnded ? FIRST_PAUSE_NANOS : Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS));
+            return new Logged(now, hasEnded ? FIRST_PAUSE_NANOS : Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS));
         }
     }
 
     /** A category of messages that share a rate limit. */
     enum Topic {
         /** A peer used another protocol or sent an invalid handshake. */
-        STRANGER,
+        FOREIGN_PROTOCOL,
         /** A handshake timed out or was evicted by newer ones. */
         SILENT,
         /** A certificate was missing or untrusted. */
-        DISTRUSTED,
+        UNTRUSTED,
         /** A handshake was rejected. */
         REFUSED,
         /** An open connection broke the protocol. */
@@ -47,11 +47,11 @@ final class QuietLog {
     /** Logs at info level at growing intervals, with the number of suppressed messages. Those go to debug level. */
     void info(Topic topic, String message) {
         if (!isDue(topic, System.nanoTime())) {
-            kept.merge(topic, 1, Integer::sum);
+            suppressed.merge(topic, 1, Integer::sum);
             LOG.debug("{}", message);
             return;
         }
-        Integer left = kept.remove(topic);
+        Integer left = suppressed.remove(topic);
         if (left == null) {
             LOG.info("{}", message);
         } else {
@@ -61,9 +61,9 @@ final class QuietLog {
 
     /** Returns whether the topic may be logged now and, if so, records that it was. */
     boolean isDue(Topic topic, long now) {
-        Said next = said.compute(topic, (t, last) -> {
+        Logged next = logged.compute(topic, (t, last) -> {
             if (last == null) {
-                return new Said(now, FIRST_PAUSE_NANOS);
+                return new Logged(now, FIRST_PAUSE_NANOS);
             }
             return last.isOver(now) ? last.again(now) : last;
         });

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Identifies the protocol of a peer that does not start with Pando's magic bytes, for a more helpful log message. */
-enum Stranger {
+enum ForeignProtocol {
     HTTP("The Pando port received an HTTP request"),
     TLS("TLS is not enabled on the Pando port, but it received a TLS handshake"),
     SSH("The Pando port received an SSH connection"),
@@ -22,22 +22,22 @@ enum Stranger {
 
     private static final String BODY = "This port speaks Pando's own protocol, not HTTP. Use the pando command.\n";
 
-    private final String sentence;
+    private final String description;
 
-    Stranger(String sentence) {
-        this.sentence = sentence;
+    ForeignProtocol(String description) {
+        this.description = description;
     }
 
     /** Returns the log message, without a final period. */
-    String sentence() {
-        return sentence;
+    String description() {
+        return description;
     }
 
     /**
      * @param beginning the first {@value #BYTES} bytes
      * @return null if they match Pando's magic bytes
      */
-    static @Nullable Stranger of(byte[] beginning) {
+    static @Nullable ForeignProtocol of(byte[] beginning) {
         if (Arrays.equals(beginning, Arrays.copyOf(Handshake.magic(), BYTES))) {
             return null;
         }
@@ -53,7 +53,7 @@ enum Stranger {
     }
 
     /** Returns the response to send before closing; empty for none. */
-    byte[] farewell() {
+    byte[] response() {
         return switch (this) {
             case HTTP ->
                 ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: " + BODY.length()

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /** An output stream that also supports non-blocking writes. */
-abstract class WaitlessOutput extends OutputStream {
+abstract class NonBlockingOutput extends OutputStream {
     /**
      * Writes as much as possible without blocking.
      *
@@ -15,7 +15,7 @@ abstract class WaitlessOutput extends OutputStream {
     /**
      * Returns whether bytes accepted by {@link #writeNow} are still buffered. {@link #flush} writes them and may block.
      */
-    boolean holdsBack() {
+    boolean hasBuffered() {
         return false;
     }
 
