@@ -207,7 +207,7 @@ class ReconfigureTest {
             List<Change> changes = List.of(new Change.Remove(B), new Change.Remove(C));
             member.core.step(new Event.Reconfigure(1, new Reconfiguration(2, changes, true)));
             member.does(ready(2).answer(new Outcome.Refused(
-                    1, Reason.STALE_CONFIGURATION, A, "The current configuration is at index 1, not at 2.")));
+                    1, Reason.STALE_CONFIGURATION, A, "The current configuration is at index 1, but the change was based on index 2.")));
             member.core.step(new Event.Reconfigure(1, new Reconfiguration(1, changes, false)));
             assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(1, 3, 2, true));
         }

@@ -209,7 +209,7 @@ final class TcpTransportTest {
     @Test
     void aSlowHandlerIsNotTakenForASilentPeer() throws IOException, InterruptedException {
         CountDownLatch received = new CountDownLatch(1);
-        CountDownLatch switchTo = new CountDownLatch(1);
+        CountDownLatch goOn = new CountDownLatch(1);
         RecordingHandler slow = new RecordingHandler();
         Transport.Listening listening = transport(impatient(), new Sockets())
                 .listen(":0", handledBy(new ConnectionHandler() {
@@ -219,7 +219,7 @@ final class TcpTransportTest {
                     @Override
                     public void received(Connection connection, long group, Packet packet) {
                         received.countDown();
-                        awaitQuietly(switchTo);
+                        awaitQuietly(goOn);
                         slow.received(connection, group, packet);
                     }
 
@@ -234,7 +234,7 @@ final class TcpTransportTest {
             for (int i = 0; i < 60; i++) { // longer than silence may last; the peer hears that this end lives
                 assertThat(peer.hear()).isNotNull();
             }
-            switchTo.countDown();
+            goOn.countDown();
             assertThat(Await.next(slow.events())).isInstanceOf(Event.Received.class);
         } catch (dev.pando.transport.codec.WireFormatException e) {
             throw new AssertionError(e);
