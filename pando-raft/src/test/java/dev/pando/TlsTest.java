@@ -147,7 +147,7 @@ final class TlsTest {
     void withoutTlsAMemberSaysWhichOptionsItNeedsToListenElsewhere() {
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> Raft.options().dataDir(dir.resolve("open")).start("0.0.0.0:0"))
-                .withMessageContaining("--tls-cert, --tls-key and --tls-ca, or tls() in Java")
+                .withMessageContaining("tls() (--tls-cert, --tls-key, --tls-ca)")
                 .withMessageContaining("insecure() (--insecure)");
         assertThat(dir.resolve("open")).doesNotExist();
     }

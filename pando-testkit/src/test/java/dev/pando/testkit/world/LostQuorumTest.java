@@ -36,7 +36,7 @@ final class LostQuorumTest {
                 .hasMessage("The member can't leave: The change would leave too few responsive voters for a quorum. "
                         + "Not responding: member %s at %s."
                                 .formatted(downId.brief(), down.address())
-                        + " See that enough of them run, remove those first that never will, or force the change.");
+                        + " Start enough of them, first remove those that are permanently lost, or force the change.");
         cluster.await(SimulatedCluster.append(other, "still served"));
     }
 

@@ -41,7 +41,7 @@ final class TimedStreamTest {
     @Test
     void eitherAWriteIsUnderWayOrNoneIs() throws IOException, InterruptedException {
         CountDownLatch began = new CountDownLatch(1);
-        CountDownLatch switchTo = new CountDownLatch(1);
+        CountDownLatch goOn = new CountDownLatch(1);
         TimedStream stream = new TimedStream(new OutputStream() {
             @Override
             public void write(int value) {
@@ -52,7 +52,7 @@ final class TimedStreamTest {
             public void write(byte[] piece, int offset, int length) throws IOException {
                 began.countDown();
                 try {
-                    Await.latch(switchTo);
+                    Await.latch(goOn);
                 } catch (InterruptedException e) {
                     throw new IOException(e);
                 }
@@ -73,7 +73,7 @@ final class TimedStreamTest {
         assertThat(first).isPositive();
         assertThat(stream.writingNanos()).isGreaterThanOrEqualTo(first);
         assertThat(stream.idleNanos()).isZero();
-        switchTo.countDown();
+        goOn.countDown();
         writer.join();
         assertThat(stream.writingNanos()).isZero();
         assertThat(stream.idleNanos()).isPositive();
