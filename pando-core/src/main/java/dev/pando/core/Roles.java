@@ -1,12 +1,12 @@
 package dev.pando.core;
 
-import dev.pando.core.CandidateState.Founding;
+import dev.pando.core.CandidateState.Bootstrap;
 import dev.pando.core.Outcome.Reason;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of role (figure 3.3), and nothing else: whoever asks for one has checked that it may come about. */
+/** Performs role transitions (figure 3.3). The caller checks that a transition is allowed. */
 final class Roles {
     private final MemberState state;
 
@@ -14,7 +14,7 @@ final class Roles {
         this.state = state;
     }
 
-    /** §3.3: a later term makes a follower of everybody. Who leads in it is not known yet. */
+    /** Becomes a follower in a later term, whose leader is not known yet (§3.3). */
     void adoptTerm(long term) {
         enter(term);
         becomeFollower();
@@ -25,15 +25,15 @@ final class Roles {
         state.installedIndex = 0;
     }
 
-    /** Gives up leading or campaigning within the term; also begins anew as a follower of a later term. */
+    /** Becomes a follower with no known leader, ending any leadership or candidacy. */
     void becomeFollower() {
         RoleState before = state.role;
         state.role = new FollowerState();
         if (before instanceof LeaderState leader) {
             leave(leader);
-        } else if (before instanceof CandidateState candidate && candidate.founding != null) {
-            String detail = "Another member was heard from before the cluster was founded.";
-            state.outbox.refuse(state, candidate.founding.requestId(), Reason.NOT_LEADER, detail);
+        } else if (before instanceof CandidateState candidate && candidate.bootstrap != null) {
+            String detail = "Bootstrapping was abandoned because another member contacted this one.";
+            state.outbox.refuse(state, candidate.bootstrap.requestId(), Reason.NOT_LEADER, detail);
         }
     }
 
@@ -50,7 +50,7 @@ final class Roles {
     /** Follows the leader of the current term. */
     FollowerState follow(MemberId leader) {
         if (state.role instanceof LeaderState) {
-            throw new InvariantViolation("Both %s and this member lead in term %d.".formatted(leader, state.term()));
+            throw new InvariantViolation("Both %s and this member are leaders in term %d.".formatted(leader, state.term()));
         }
         if (state.role instanceof CandidateState) {
             becomeFollower();
@@ -58,7 +58,7 @@ final class Roles {
         FollowerState follower = (FollowerState) state.role;
         if (follower.leader != null && !follower.leader.equals(leader)) {
             throw new InvariantViolation(
-                    "Both %s and %s lead in term %d.".formatted(leader, follower.leader, state.term()));
+                    "Both %s and %s are leaders in term %d.".formatted(leader, follower.leader, state.term()));
         }
         follower.leader = leader;
         state.timer.hearFromLeader(state.random);
@@ -69,24 +69,24 @@ final class Roles {
         return becomeCandidate(true, null);
     }
 
-    /** §3.4: takes the next term and the own vote in it. */
-    CandidateState becomeCandidate(@Nullable Founding founding) {
+    /** Increments the term and votes for this member (§3.4). */
+    CandidateState becomeCandidate(@Nullable Bootstrap bootstrap) {
         enter(state.term() + 1);
         state.ballot.voteFor(state.self);
-        return becomeCandidate(false, founding);
+        return becomeCandidate(false, bootstrap);
     }
 
-    private CandidateState becomeCandidate(boolean isPre, @Nullable Founding founding) {
+    private CandidateState becomeCandidate(boolean isPre, @Nullable Bootstrap bootstrap) {
         if (state.role instanceof LeaderState) {
-            throw new InvariantViolation("A leader campaigns, in term " + state.term() + ".");
+            throw new InvariantViolation("The leader tried to start an election in term " + state.term() + ".");
         }
-        CandidateState candidate = new CandidateState(isPre, founding);
+        CandidateState candidate = new CandidateState(isPre, bootstrap);
         state.role = candidate;
         state.timer.start(state.random);
         return candidate;
     }
 
-    /** §3.4: has won the election. */
+    /** Becomes the leader after winning an election (§3.4). */
     LeaderState becomeLeader() {
         RaftLog log = state.log;
         LeaderState leader = new LeaderState(state.term(), log.lastIndex() + 1, log.lastTimeMs());
@@ -98,7 +98,7 @@ final class Roles {
         return leader;
     }
 
-    /** Those whose removal is not committed yet still have to learn of it. */
+    /** Tracks members whose removal is not committed yet, since they still have to be notified. */
     private void addRemoved(LeaderState leader) {
         for (Server server : state.log.committedConfiguration().configuration().servers()) {
             if (!state.configuration().contains(server.id())) {

@@ -6,26 +6,26 @@ import dev.pando.transport.tls.UnusableFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all parts of one transport share.
+ * The components that all parts of one transport share.
  *
- * @param tls null where connections are without
+ * @param tls the TLS layer, or null if TLS is off
  */
 record Engine(
         TcpOptions options,
         Sockets sockets,
         Threads threads,
-        Watch watch,
-        QuietLog quietLog,
+        Watch timer,
+        RateLimitedLog rateLimitedLog,
         TrafficCount traffic,
         @Nullable TlsLayer tls) {
 
-    /** @throws IllegalArgumentException if the files for TLS can't be used */
+    /** @throws IllegalArgumentException if the TLS files are unusable */
     static Engine of(TcpOptions options, Sockets sockets) {
         CredentialFiles files = files(options);
         Threads threads = new Threads(options.threadFactory());
-        Watch watch = new Watch(options.threadFactory());
-        TlsLayer tls = files == null ? null : new TlsLayer(files, threads, watch);
-        return new Engine(options, sockets, threads, watch, new QuietLog(), new TrafficCount(), tls);
+        Watch timer = new Watch(options.threadFactory());
+        TlsLayer tls = files == null ? null : new TlsLayer(files, threads, timer);
+        return new Engine(options, sockets, threads, timer, new RateLimitedLog(), new TrafficCount(), tls);
     }
 
     private static @Nullable CredentialFiles files(TcpOptions options) {

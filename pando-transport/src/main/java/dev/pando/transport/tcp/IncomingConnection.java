@@ -10,7 +10,7 @@ import dev.pando.transport.codec.FrameBound;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
-import dev.pando.transport.tls.TlsTroubles;
+import dev.pando.transport.tls.TlsErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A socket that was accepted: at first a guest that has to greet in time, then a connection. A thread of its own runs
- * it, and becomes the connection's reader.
+ * An accepted socket, which must complete the handshake in time to become a connection. It runs on its own thread,
+ * which then becomes the connection's reader.
  */
-final class IncomingConnection implements GreetingSlots.Guest {
+final class IncomingConnection implements HandshakeSlots.Pending {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingConnection.class);
 
     private final Engine engine;
@@ -38,7 +38,7 @@ final class IncomingConnection implements GreetingSlots.Guest {
     private final String remoteAddress;
     private final TcpConnection connection;
 
-    /** What is said to it; only the thread that runs it uses this. */
+    /** The stream for handshake responses. Used only by this connection's thread. */
     private OutputStream out;
 
     IncomingConnection(Engine engine, TcpListener listener, Transport.Acceptor acceptor, Socket socket)
@@ -63,12 +63,13 @@ final class IncomingConnection implements GreetingSlots.Guest {
     }
 
     @Override
-    public void giveWay() {
-        engine.quietLog()
+    public void evict() {
+        engine.rateLimitedLog()
                 .info(
-                        QuietLog.Topic.SILENT,
-                        remoteAddress + " had not greeted when too many others came, and was closed.");
-        connection.end(CloseReason.Kind.LOST, "It gave way to newer connections.");
+                        RateLimitedLog.Topic.SILENT,
+                        remoteAddress + " was disconnected before completing the handshake, because too many connections "
+                                + "were pending.");
+        connection.end(CloseReason.Kind.LOST, "The connection was evicted by newer ones during the handshake.");
     }
 
     @Override
@@ -76,41 +77,41 @@ final class IncomingConnection implements GreetingSlots.Guest {
         connection.endClosedHere();
     }
 
-    private void outOfTime() {
-        engine.quietLog()
+    private void onTimeout() {
+        engine.rateLimitedLog()
                 .info(
-                        QuietLog.Topic.SILENT,
-                        remoteAddress + " did not greet within "
-                                + engine.options().greetingTimeout().toMillis() + " ms, and was closed.");
-        connection.end(CloseReason.Kind.LOST, "It did not greet in time.");
+                        RateLimitedLog.Topic.SILENT,
+                        remoteAddress + " did not complete the handshake within "
+                                + engine.options().greetingTimeout().toMillis() + " ms and was disconnected.");
+        connection.end(CloseReason.Kind.LOST, "The handshake timed out.");
     }
 
-    /** Who has greeted, and what else comes from there. */
-    private record Greeted(Hello hello, FrameInput in) {}
+    /** A completed handshake: the peer's hello and the input for its further frames. */
+    private record Accepted(Hello hello, FrameInput in) {}
 
-    /** Greets, and if that went well serves the connection until it ends. */
+    /** Performs the handshake and, if it succeeds, serves the connection until it ends. */
     void run() {
         try {
-            Greeted greeted = greetInTime();
+            Accepted greeted = handshakeWithTimeout();
             if (greeted != null) {
                 connection.open(greeted.in, FrameBound.open(engine.options().maxEntryBytes()));
                 serve(acceptor.accepted(connection, greeted.hello));
             }
         } catch (IOException e) {
-            LOG.debug("{} went away before it had greeted: {}", remoteAddress, e.getMessage());
+            LOG.debug("{} disconnected before completing the handshake: {}", remoteAddress, e.getMessage());
         } catch (RuntimeException | Error e) {
             connection.failed(e);
         } finally {
             connection.endClosedHere();
-            listener.greeted(this); // once more, for one that was closed before its greeting could begin
+            listener.greeted(this); // again, in case it was closed before the handshake began
             leave();
         }
     }
 
     private void serve(ConnectionHandler handler) {
         connection.receive(handler);
-        leave(); // before it is told: whoever hears of it may rely on there being a place
-        connection.tellClosed(handler);
+        leave(); // first, so that the handler can rely on the connection's slot being free
+        connection.notifyClosed(handler);
     }
 
     private void leave() {
@@ -120,30 +121,31 @@ final class IncomingConnection implements GreetingSlots.Guest {
         }
     }
 
-    /** @return null if it is not to come in */
-    private @Nullable Greeted greetInTime() throws IOException {
-        Watch.Task deadline = engine.watch().after(engine.options().greetingTimeout(), this::outOfTime);
+    /** @return null if the handshake failed or was rejected */
+    private @Nullable Accepted handshakeWithTimeout() throws IOException {
+        Watch.Task deadline = engine.timer().after(engine.options().greetingTimeout(), this::onTimeout);
         try {
-            byte[] beginning = socket.getInputStream().readNBytes(Stranger.BYTES);
-            if (beginning.length < Stranger.BYTES) {
+            byte[] beginning = socket.getInputStream().readNBytes(ForeignProtocol.BYTES);
+            if (beginning.length < ForeignProtocol.BYTES) {
                 return null;
             }
-            listener.hasSpoken(this);
+            listener.onFirstBytes(this);
             InputStream all = new SequenceInputStream(new ByteArrayInputStream(beginning), socket.getInputStream());
-            Stranger stranger = Stranger.of(beginning);
+            ForeignProtocol protocol = ForeignProtocol.of(beginning);
             TlsLayer tls = engine.tls();
             if (tls == null) {
-                return stranger == null ? greet(all) : turnAway(stranger);
+                return protocol == null ? greet(all) : rejectProtocol(protocol);
             }
-            if (stranger == null) {
+            if (protocol == null) {
                 return refuse(new Verdict.Refusal(
                         Verdict.Code.CERTIFICATE,
-                        "This member takes TLS only: give certificates with tls() (--tls-cert, --tls-key, --tls-ca)."));
+                        "This member requires TLS: configure certificates with --tls-cert, --tls-key and "
+                                + "--tls-ca, or tls() in Java."));
             }
-            return stranger == Stranger.TLS ? shakeHands(tls, all) : turnAway(stranger);
+            return protocol == ForeignProtocol.TLS ? tlsHandshake(tls, all) : rejectProtocol(protocol);
         } catch (WireFormatException e) {
-            engine.quietLog()
-                    .info(QuietLog.Topic.STRANGER, remoteAddress + " could not be understood: " + e.getMessage());
+            engine.rateLimitedLog()
+                    .info(RateLimitedLog.Topic.FOREIGN_PROTOCOL, remoteAddress + " sent an invalid handshake: " + e.getMessage());
             return null;
         } finally {
             deadline.cancel();
@@ -151,35 +153,35 @@ final class IncomingConnection implements GreetingSlots.Guest {
         }
     }
 
-    private @Nullable Greeted turnAway(Stranger stranger) throws IOException {
-        engine.quietLog()
-                .info(QuietLog.Topic.STRANGER, stranger.sentence() + ", by " + remoteAddress + ". It was closed.");
-        sayAndClose(stranger.farewell());
+    private @Nullable Accepted rejectProtocol(ForeignProtocol protocol) throws IOException {
+        engine.rateLimitedLog()
+                .info(RateLimitedLog.Topic.FOREIGN_PROTOCOL, protocol.description() + " from " + remoteAddress + ". The connection was closed.");
+        respondAndClose(protocol.response());
         return null;
     }
 
-    private @Nullable Greeted shakeHands(TlsLayer tls, InputStream raw) throws IOException, WireFormatException {
+    private @Nullable Accepted tlsHandshake(TlsLayer tls, InputStream raw) throws IOException, WireFormatException {
         try {
             TlsStreams streams = tls.accept(connection, raw, socket.getOutputStream());
             connection.secure(streams);
             out = streams.output();
             return greet(streams.input());
         } catch (SSLException e) {
-            engine.quietLog()
+            engine.rateLimitedLog()
                     .info(
-                            QuietLog.Topic.DISTRUSTED,
-                            remoteAddress + " was not let in by TLS: " + TlsTroubles.inWords(e) + ".");
-            closeAfterLastWords(); // the alert
+                            RateLimitedLog.Topic.UNTRUSTED,
+                            remoteAddress + " failed the TLS handshake: " + TlsErrors.describe(e) + ".");
+            closeAfterResponse(); // lets the peer read the TLS alert
             return null;
         }
     }
 
-    /** @return null if it was refused */
-    private @Nullable Greeted greet(InputStream stream) throws IOException, WireFormatException {
+    /** @return null if the handshake was rejected */
+    private @Nullable Accepted greet(InputStream stream) throws IOException, WireFormatException {
         FrameInput in = new FrameInput(stream, FrameBound.GREETING_BYTES);
         byte[] magic = Handshake.magic();
         if (!Arrays.equals(in.bytes(magic.length), magic)) {
-            return turnAway(Stranger.UNKNOWN);
+            return rejectProtocol(ForeignProtocol.UNKNOWN);
         }
         byte[] frame = in.frame(FrameBound.GREETING_BYTES);
         if (frame == null) {
@@ -191,7 +193,7 @@ final class IncomingConnection implements GreetingSlots.Guest {
             return refuse(refusal);
         }
         out.write(Handshake.encode(verdict));
-        return new Greeted(hello, in);
+        return new Accepted(hello, in);
     }
 
     private Verdict answer(Hello hello) {
@@ -204,26 +206,26 @@ final class IncomingConnection implements GreetingSlots.Guest {
                 : new Verdict.Refusal(Verdict.Code.BUSY, listener.fullMessage());
     }
 
-    private @Nullable Greeted refuse(Verdict.Refusal refusal) throws IOException {
-        engine.quietLog()
-                .info(QuietLog.Topic.REFUSED, remoteAddress + " was refused. It was told: " + refusal.reason());
-        sayAndClose(Handshake.encode(refusal));
+    private @Nullable Accepted refuse(Verdict.Refusal refusal) throws IOException {
+        engine.rateLimitedLog()
+                .info(RateLimitedLog.Topic.REFUSED, remoteAddress + " was rejected: " + refusal.reason());
+        respondAndClose(Handshake.encode(refusal));
         return null;
     }
 
-    private void sayAndClose(byte[] lastWords) throws IOException {
-        if (lastWords.length > 0) {
-            out.write(lastWords);
-            closeAfterLastWords();
+    private void respondAndClose(byte[] response) throws IOException {
+        if (response.length > 0) {
+            out.write(response);
+            closeAfterResponse();
         }
     }
 
     /**
-     * Closing a socket with unread bytes resets the connection, and then the last words may get lost. So their
-     * reader has a moment to close first.
+     * Gives the peer a moment to close first. Closing a socket with unread bytes resets the connection, which could
+     * discard the final response.
      */
-    private void closeAfterLastWords() throws IOException {
-        Watch.Task deadline = engine.watch().after(engine.options().closeTimeout(), connection::endClosedHere);
+    private void closeAfterResponse() throws IOException {
+        Watch.Task deadline = engine.timer().after(engine.options().closeTimeout(), connection::endClosedHere);
         try {
             socket.shutdownOutput();
             socket.getInputStream().transferTo(OutputStream.nullOutputStream());

@@ -5,50 +5,50 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows for how long a write has been waiting for the other end to read. Large writes go out in pieces, so that a slow
- * reader is not taken for one that reads nothing.
+ * An output stream that tracks how long a write has been blocked. Large writes are split into chunks, so that a slow
+ * reader is not mistaken for one that has stopped reading.
  */
 final class TimedStream extends OutputStream {
-    /** What the JDK hands to the system at once, too. */
-    private static final int PIECE_BYTES = 128 << 10;
+    /** The chunk size, which is also what the JDK passes to one system call. */
+    private static final int CHUNK_BYTES = 128 << 10;
 
     private final OutputStream stream;
 
-    /** The same; null if what is written to it may always wait. */
-    private final @Nullable WaitlessOutput waitless;
+    /** The same stream if it supports non-blocking writes, otherwise null. */
+    private final @Nullable NonBlockingOutput nonBlocking;
 
     private volatile boolean writing;
-    /** When the last write began, or ended where none is under way. */
+    /** When the current write began or, if none is in progress, when the last one ended. */
     private volatile long sinceNanos = System.nanoTime();
 
     TimedStream(OutputStream stream) {
         this.stream = stream;
-        this.waitless = stream instanceof WaitlessOutput output ? output : null;
+        this.nonBlocking = stream instanceof NonBlockingOutput output ? output : null;
     }
 
     boolean canWriteNow() {
-        return waitless != null;
+        return nonBlocking != null;
     }
 
-    /** Writes what can be written without waiting, and gives how much that was; nothing where it can't. */
+    /** Writes without blocking and returns the bytes written; 0 if the stream does not support that. */
     int writeNow(byte[] bytes, int offset, int length) throws IOException {
-        if (waitless == null) {
+        if (nonBlocking == null) {
             return 0;
         }
-        int written = waitless.writeNow(bytes, offset, length);
+        int written = nonBlocking.writeNow(bytes, offset, length);
         sinceNanos = System.nanoTime();
         return written;
     }
 
-    /** Whether something was taken by {@link #writeNow} that {@link #flush} has yet to write. */
-    boolean holdsBack() {
-        return waitless != null && waitless.holdsBack();
+    /** Returns whether bytes accepted by {@link #writeNow} are still buffered for {@link #flush}. */
+    boolean hasBuffered() {
+        return nonBlocking != null && nonBlocking.hasBuffered();
     }
 
-    /** Writes what is held back; waits as long as that takes. */
+    /** Writes the buffered bytes, blocking as long as necessary. */
     @Override
     public void flush() throws IOException {
-        if (holdsBack()) {
+        if (hasBuffered()) {
             sinceNanos = System.nanoTime();
             writing = true;
             stream.flush();
@@ -57,12 +57,12 @@ final class TimedStream extends OutputStream {
         }
     }
 
-    /** For how long a write has been under way; 0 where none is. */
+    /** Returns how long the current write has taken, or 0 if none is in progress. */
     long writingNanos() {
         return writing ? System.nanoTime() - sinceNanos : 0; // in this order: the time is set before the flag
     }
 
-    /** For how long nothing has been written; 0 while a write is under way. */
+    /** Returns the time since the last write, or 0 while one is in progress. */
     long idleNanos() {
         return writing ? 0 : System.nanoTime() - sinceNanos;
     }
@@ -75,10 +75,10 @@ final class TimedStream extends OutputStream {
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
         int end = offset + length;
-        for (int from = offset; from < end; from += PIECE_BYTES) {
+        for (int from = offset; from < end; from += CHUNK_BYTES) {
             sinceNanos = System.nanoTime();
             writing = true;
-            stream.write(bytes, from, Math.min(PIECE_BYTES, end - from));
+            stream.write(bytes, from, Math.min(CHUNK_BYTES, end - from));
         }
         sinceNanos = System.nanoTime();
         writing = false;

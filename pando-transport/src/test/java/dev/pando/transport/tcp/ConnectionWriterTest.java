@@ -41,11 +41,11 @@ final class ConnectionWriterTest {
         payloads.add(new byte[5]);
         assertThatThrownBy(() -> new ConnectionWriter(queue, written).run())
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("was changed while it waited");
+                .hasMessageContaining("was modified while it was queued");
     }
 
     /** Takes so much without waiting. */
-    private static final class Narrow extends WaitlessOutput {
+    private static final class Narrow extends NonBlockingOutput {
         private final ByteArrayOutputStream now = new ByteArrayOutputStream();
         private final ByteArrayOutputStream later = new ByteArrayOutputStream();
         private int room;

@@ -1,0 +1,72 @@
+package dev.pando.transport.tcp;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A rate-limited log for events that remote peers can cause, so that flooding the port cannot flood the log. */
+final class RateLimitedLog {
+    private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
+    private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long LONGEST_PAUSE_NANOS = Duration.ofHours(1).toNanos();
+
+    private final Map<Topic, Logged> logged = new ConcurrentHashMap<>();
+    private final Map<Topic, Integer> suppressed = new ConcurrentHashMap<>();
+
+    /** When a topic was last logged, and the interval before it may be logged again. */
+    private record Logged(long nanos, long pauseNanos) {
+        boolean isOver(long now) {
+            return now - nanos >= pauseNanos;
+        }
+
+        /** Doubles the interval if the events have continued, and resets it otherwise. */
+        Logged again(long now) {
+            boolean hasEnded = now - nanos >= 4 * pauseNanos;
+            return new Logged(now, hasEnded ? FIRST_PAUSE_NANOS : Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS));
+        }
+    }
+
+    /** A category of messages that share a rate limit. */
+    enum Topic {
+        /** A peer used another protocol or sent an invalid handshake. */
+        FOREIGN_PROTOCOL,
+        /** A handshake timed out or was evicted by newer ones. */
+        SILENT,
+        /** A certificate was missing or untrusted. */
+        UNTRUSTED,
+        /** A handshake was rejected. */
+        REFUSED,
+        /** An open connection broke the protocol. */
+        PROTOCOL,
+        /** A connection could not be accepted. */
+        ACCEPT
+    }
+
+    /** Logs at info level at growing intervals, with the number of suppressed messages. Those go to debug level. */
+    void info(Topic topic, String message) {
+        if (!isDue(topic, System.nanoTime())) {
+            suppressed.merge(topic, 1, Integer::sum);
+            LOG.debug("{}", message);
+            return;
+        }
+        Integer left = suppressed.remove(topic);
+        if (left == null) {
+            LOG.info("{}", message);
+        } else {
+            LOG.info("{} ({} similar messages were suppressed.)", message, left);
+        }
+    }
+
+    /** Returns whether the topic may be logged now and, if so, records that it was. */
+    boolean isDue(Topic topic, long now) {
+        Logged next = logged.compute(topic, (t, last) -> {
+            if (last == null) {
+                return new Logged(now, FIRST_PAUSE_NANOS);
+            }
+            return last.isOver(now) ? last.again(now) : last;
+        });
+        return next.nanos == now;
+    }
+}
