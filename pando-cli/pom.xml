@@ -12,9 +12,9 @@
   <artifactId>pando-cli</artifactId>
 
   <name>Pando command line</name>
-  <description>The pando program.</description>
+  <description>The pando command-line tool.</description>
 
-  <!-- The program is one file, target/pando.jar, and nothing to depend on. -->
+  <!-- The CLI is one executable jar, target/pando.jar, and is not published as a dependency. -->
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -94,12 +94,12 @@
                   </manifestEntries>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <!-- Licences of different projects, in files of the same name. -->
+                <!-- Different projects ship their licences in files of the same name. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/LICENSE.txt</resource>
                 </transformer>
               </transformers>
-              <!-- The licence and notice that several jars of one project have alike go in once. -->
+              <!-- A licence or notice that several jars of one project share is included once. -->
               <filters>
                 <filter>
                   <artifact>org.slf4j:slf4j-simple</artifact>

@@ -1,22 +1,23 @@
 package dev.pando.cli;
 
+import dev.pando.cli.support.CommonFlags;
 import picocli.CommandLine.Option;
 
-/** Options of every command. */
+/** Options that every command accepts. */
 final class CommonOptions {
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Show this help and end.")
+            description = "Show this help and exit.")
     void help(boolean asked) {
-        // picocli shows it
+        // Handled by picocli.
     }
 
-    /** Takes effect at once: loggers read their level when the first of them is made. */
+    /** Sets the log level during parsing, because the level is read when the first logger is created. */
     @Option(
-            names = Main.VERBOSE,
+            names = CommonFlags.VERBOSE,
             description =
-                    "Show what goes on, and where an error comes from. Default: warnings, and errors in one line.")
+                    "Log progress and print stack traces. Default: warnings and one-line errors.")
     void verbose(boolean on) {
         if (on) {
             System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");

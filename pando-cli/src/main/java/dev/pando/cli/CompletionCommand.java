@@ -11,9 +11,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         description = {
-            "Prints a script that has the shell complete commands and options, for bash and zsh.",
-            "For the shell that is open: `source <(pando completion)`. For all of bash: `pando completion >"
-                    + " ~/.local/share/bash-completion/completions/pando`. For zsh, put the first of the two into"
+            "Prints a completion script for bash and zsh.",
+            "Current shell: `source <(pando completion)`. Permanently for bash: `pando completion >"
+                    + " ~/.local/share/bash-completion/completions/pando`. For zsh, add the first command to"
                     + " ~/.zshrc, after `autoload -U +X compinit && compinit`."
         })
 final class CompletionCommand implements Callable<Integer> {

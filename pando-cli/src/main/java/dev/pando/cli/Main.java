@@ -22,6 +22,7 @@ import dev.pando.cli.remote.StatusCommand;
 import dev.pando.cli.remote.TailCommand;
 import dev.pando.cli.remote.TransferCommand;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommonFlags;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import java.io.OutputStreamWriter;
@@ -39,17 +40,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The {@code pando} program. */
+/** Entry point of the {@code pando} command-line tool. */
 @Command(
         name = "pando",
         versionProvider = Main.Version.class,
-        description = "A replicated log whose clusters are grown rather than started.",
+        description = "A Raft replicated log. Start one member, then grow the cluster by joining others.",
         synopsisSubcommandLabel = "COMMAND",
-        footer = {"", "`pando COMMAND --help` says more of each."})
+        footer = {"", "Run `pando COMMAND --help` for details."})
 public final class Main implements Runnable {
-    /** An option of every command. */
-    public static final String VERBOSE = "--verbose";
-
     private static final int HELP_COLUMNS = 100;
 
     @Spec
@@ -59,9 +57,9 @@ public final class Main implements Runnable {
     @Option(
             names = {"-V", "--version"},
             versionHelp = true,
-            description = "Show the version and end.")
+            description = "Show the version and exit.")
     void version(boolean asked) {
-        // picocli shows it
+        // Handled by picocli.
     }
 
     private Main() {}
@@ -70,12 +68,12 @@ public final class Main implements Runnable {
         System.exit(execute(CliContext.ofThisProcess(), args));
     }
 
-    /** Runs a command, and gives the program's exit code back. */
+    /** Runs a command and returns its exit code. */
     static int execute(CliContext environment, String... args) {
         return commandLine(environment).execute(args);
     }
 
-    /** All commands with their options: also what documentation and completion are made of. */
+    /** Builds the full command tree. The CLI reference and the completion script are generated from it. */
     public static CommandLine commandLine(CliContext environment) {
         CommandLine commands = new CommandLine(new Main())
                 .addSubcommand(new MemberCommand.Start(environment))
@@ -108,59 +106,59 @@ public final class Main implements Runnable {
         return prepared(commands, environment);
     }
 
-    /** Has commands print, fail and explain themselves like all others. */
+    /** Applies the standard output streams, error handlers and help format to a command tree. */
     static CommandLine prepared(CommandLine commands, CliContext environment) {
         commands.setOut(writer(environment.out()))
                 .setErr(writer(environment.err()))
                 .setUsageHelpWidth(HELP_COLUMNS)
-                .setParameterExceptionHandler((error, args) -> misused(error, environment))
-                .setExecutionExceptionHandler((error, command, parsed) -> failed(error, command, environment));
-        addWhatAllHave(commands);
+                .setParameterExceptionHandler((error, args) -> reportUsageError(error, environment))
+                .setExecutionExceptionHandler((error, command, parsed) -> reportFailure(error, command, environment));
+        addCommonOptions(commands);
         return commands;
     }
 
-    /** No command: says what there is, as wrong usage. */
+    /** Runs when no command is given, and reports a usage error. */
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "Say what to do");
+        throw new ParameterException(spec.commandLine(), "Missing command");
     }
 
-    private static void addWhatAllHave(CommandLine command) {
+    private static void addCommonOptions(CommandLine command) {
         command.addMixin("common", new CommonOptions());
         UsageMessageSpec usage = command.getCommandSpec().usageMessage();
         usage.exitCodeListHeading("%nExit codes:%n");
-        if (usage.exitCodeList().isEmpty()) { // else the command has its own
+        if (usage.exitCodeList().isEmpty()) { // otherwise the command lists its own
             usage.exitCodeList(ExitCode.listed());
         }
-        command.getSubcommands().values().stream().distinct().forEach(Main::addWhatAllHave); // some have two names
+        command.getSubcommands().values().stream().distinct().forEach(Main::addCommonOptions); // aliases appear twice
     }
 
-    private static int misused(ParameterException error, CliContext environment) {
+    private static int reportUsageError(ParameterException error, CliContext environment) {
         String command = name(error.getCommandLine());
         String message = String.valueOf(error.getMessage()).strip().replaceAll("\\s*\\R\\s*", " ");
         String sentence = message.endsWith(".") ? message.substring(0, message.length() - 1) : message;
-        String help = "`" + (command + " --help").strip() + "` lists what there is.";
-        environment.err().println((command.isEmpty() ? "" : command + ": ") + sentence + meant(error) + help);
+        String help = "`" + (command + " --help").strip() + "` shows the usage.";
+        environment.err().println((command.isEmpty() ? "" : command + ": ") + sentence + suggestions(error) + help);
         return ExitCode.USAGE.code();
     }
 
-    /** Commands of the shell have no program before them. */
+    /** Returns the command's qualified name. Shell commands have no {@code pando} prefix. */
     private static String name(CommandLine command) {
         return command.getCommandSpec().qualifiedName().strip();
     }
 
-    /** What is spelt like the word that nobody knows, the most similar first; at least the end of the sentence before. */
-    private static String meant(ParameterException error) {
+    /** Returns suggestions for an unknown argument, best match first, or just a separator if there are none. */
+    private static String suggestions(ParameterException error) {
         List<String> similar =
                 error instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
         return similar.isEmpty() ? "; " : ". Did you mean `" + String.join("` or `", similar) + "`? ";
     }
 
-    private static int failed(Exception error, CommandLine command, CliContext environment) {
+    private static int reportFailure(Exception error, CommandLine command, CliContext environment) {
         environment.out().flush();
         ErrorReport failure = ErrorReport.of(error);
         environment.err().println(name(command) + ": " + failure.message());
-        if (command.getParseResult().hasMatchedOption(VERBOSE)) {
+        if (command.getParseResult().hasMatchedOption(CommonFlags.VERBOSE)) {
             error.printStackTrace(environment.err());
         }
         return failure.exitCode().code();
@@ -170,7 +168,7 @@ public final class Main implements Runnable {
         return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), true);
     }
 
-    /** As the jar's manifest has it. */
+    /** Provides the version from the jar's manifest. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {

@@ -32,48 +32,48 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 
 /**
- * What {@code pando shell} understands: the commands that talk to a cluster, without having to say to which each time, and some
- * that are of use here alone. For one thread.
+ * Interprets the lines of {@code pando shell}. Offers the remote commands, all bound to one cluster, and a few
+ * shell-only commands. Not thread-safe.
  */
 final class Shell implements AutoCloseable {
     private final CliContext environment;
     private final ClientOptions options;
     private final String map;
-    private final Map<String, String> said;
+    private final Map<String, String> sharedOptions;
     private @Nullable PandoClient client;
     private boolean ended;
 
     /**
-     * @param map the name of the ready map that the members may have
-     * @param said options of the shell, by their names, that its commands have as well: which cluster it is
+     * @param map the name of the replicated map, if the members run one
+     * @param sharedOptions the shell's connection options by name, which become the defaults of its commands
      */
-    Shell(CliContext environment, ClientOptions options, String map, Map<String, String> said) {
-        this.said = said;
+    Shell(CliContext environment, ClientOptions options, String map, Map<String, String> sharedOptions) {
+        this.sharedOptions = sharedOptions;
         this.environment = environment;
         this.options = options;
         this.map = map;
     }
 
-    /** Whether nobody has said {@code exit}. */
+    /** Returns true until the user runs {@code exit}. */
     boolean isOpen() {
         return !ended;
     }
 
-    /** Does what a line says, and gives the exit code back that the program would have ended with. */
-    int carryOut(String line) {
+    /** Runs one line and returns the exit code that the equivalent CLI command would have. */
+    int runLine(String line) {
         List<String> words;
         try {
             words = new DefaultParser().parse(line, line.length()).words();
         } catch (SyntaxError e) {
-            environment.err().println("pando shell: " + e.getMessage() + "; a quotation mark is missing at the end");
+            environment.err().println("pando shell: " + e.getMessage() + "; a closing quotation mark is missing");
             return ExitCode.USAGE.code();
         }
         String[] arguments = words.stream().filter(word -> !word.isEmpty()).toArray(String[]::new);
-        boolean isNothing = arguments.length == 0 || arguments[0].startsWith("#");
-        return isNothing ? ExitCode.OK.code() : commands().execute(arguments);
+        boolean isBlank = arguments.length == 0 || arguments[0].startsWith("#");
+        return isBlank ? ExitCode.OK.code() : commands().execute(arguments);
     }
 
-    /** Commands, options and their values, from where the cursor is. */
+    /** Returns a completer for commands, options and option values at the cursor. */
     Completer completer() {
         return (reader, line, candidates) -> complete(line, candidates);
     }
@@ -83,11 +83,11 @@ final class Shell implements AutoCloseable {
         String[] words = line.words().toArray(String[]::new);
         AutoComplete.complete(
                 commands().getCommandSpec(), words, line.wordIndex(), line.wordCursor(), line.cursor(), found);
-        String begun = line.word().substring(0, line.wordCursor());
-        found.forEach(rest -> candidates.add(new Candidate(begun + rest)));
+        String prefix = line.word().substring(0, line.wordCursor());
+        found.forEach(rest -> candidates.add(new Candidate(prefix + rest)));
     }
 
-    /** Anew for each line, so that none has the options of the one before. */
+    /** Builds a new command tree for each line, so that option values do not carry over. */
     private CommandLine commands() {
         CommandLine commands = new CommandLine(new Root())
                 .addSubcommand(new StatusCommand(environment))
@@ -108,10 +108,10 @@ final class Shell implements AutoCloseable {
     }
 
     private IDefaultValueProvider sameCluster() {
-        return argument -> argument instanceof OptionSpec option ? said.get(option.longestName()) : null;
+        return argument -> argument instanceof OptionSpec option ? sharedOptions.get(option.longestName()) : null;
     }
 
-    /** One for all lines, and so one session. */
+    /** Returns the client that all lines share, so that they use one session. */
     private PandoClient client() {
         if (client == null) {
             client = options.connect(environment.library());
@@ -123,7 +123,7 @@ final class Shell implements AutoCloseable {
         return ReplicatedMap.of(client(), map);
     }
 
-    private void say(Object text) {
+    private void print(Object text) {
         environment.out().println(text);
         environment.out().flush();
     }
@@ -138,56 +138,56 @@ final class Shell implements AutoCloseable {
     @Command(name = "", description = "Commands for this cluster.", synopsisSubcommandLabel = "COMMAND")
     private static final class Root {}
 
-    @Command(name = "append", description = "Appends a text as an entry, and prints its index.")
+    @Command(name = "append", description = "Appends text as one entry and prints its index.")
     private final class Append implements Runnable {
-        @Parameters(paramLabel = "TEXT", arity = "1..*", description = "What to append.")
+        @Parameters(paramLabel = "TEXT", arity = "1..*", description = "The text to append.")
         private List<String> text = List.of();
 
         @Override
         public void run() {
-            say(client().append(String.join(" ", text).getBytes(UTF_8)).index());
+            print(client().append(String.join(" ", text).getBytes(UTF_8)).index());
         }
     }
 
-    @Command(name = "get", description = "Prints what a key of the map has.")
+    @Command(name = "get", description = "Prints the value of a map key.")
     private final class Get implements Runnable {
         @Parameters(paramLabel = "KEY", description = "The key.")
         private String key = "";
 
         @Override
         public void run() {
-            say(map().get(key)
+            print(map().get(key)
                     .map(value -> new String(value.bytes(), UTF_8))
                     .orElseThrow(() -> new CommandException("'" + key + "' has no value")));
         }
     }
 
-    @Command(name = "put", description = "Gives a key of the map a value, and prints its version.")
+    @Command(name = "put", description = "Sets a map key and prints its new version.")
     private final class Put implements Runnable {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
         private String key = "";
 
-        @Parameters(index = "1", paramLabel = "VALUE", description = "The value, in quotation marks if it has spaces.")
+        @Parameters(index = "1", paramLabel = "VALUE", description = "The value; quote it if it contains spaces.")
         private String value = "";
 
         @Override
         public void run() {
-            say(map().put(key, value.getBytes(UTF_8)));
+            print(map().put(key, value.getBytes(UTF_8)));
         }
     }
 
-    @Command(name = "delete", description = "Removes a key of the map.")
+    @Command(name = "delete", description = "Removes a map key.")
     private final class Delete implements Runnable {
         @Parameters(paramLabel = "KEY", description = "The key.")
         private String key = "";
 
         @Override
         public void run() {
-            say(map().remove(key) ? "deleted" : "'" + key + "' had no value");
+            print(map().remove(key) ? "deleted" : "'" + key + "' had no value");
         }
     }
 
-    @Command(name = "help", description = "Lists the commands; `COMMAND --help` says more of each.")
+    @Command(name = "help", description = "Lists the commands. Run `COMMAND --help` for details.")
     private final class Help implements Runnable {
         @Override
         public void run() {
@@ -196,7 +196,7 @@ final class Shell implements AutoCloseable {
         }
     }
 
-    @Command(name = "exit", aliases = "quit", description = "Ends the shell.")
+    @Command(name = "exit", aliases = "quit", description = "Exits the shell.")
     private final class Exit implements Runnable {
         @Override
         public void run() {

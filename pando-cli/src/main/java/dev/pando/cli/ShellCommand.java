@@ -28,13 +28,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "shell",
         description = {
-            "Commands for one cluster, one after the other: `help` lists them, Tab completes them, the arrow keys"
-                    + " bring back earlier ones, and Ctrl+D ends it.",
-            "Where standard input is no terminal its lines are carried out, until one fails: that one's exit code is"
-                    + " the shell's."
+            "Opens an interactive shell for one cluster. `help` lists the commands, Tab completes, the"
+                    + " arrow keys browse the history, and Ctrl+D exits.",
+            "If standard input is not a terminal, runs one command per line and exits with the code of"
+                    + " the first that fails."
         })
 final class ShellCommand implements Callable<Integer> {
-    /** Set by the {@code pando} script: standard input and output are a terminal. */
+    /** Set by the {@code pando} script when standard input and output are a terminal. */
     private static final String INTERACTIVE_PROPERTY = "pando.interactive";
 
     private static final String PROMPT = "pando> ";
@@ -53,7 +53,7 @@ final class ShellCommand implements Callable<Integer> {
             names = "--map",
             paramLabel = "NAME",
             defaultValue = "map",
-            description = "The ready map that `get`, `put` and `delete` use: as the members have it. Default: map.")
+            description = "The map that `get`, `put` and `delete` use; must match the members' --map. Default: map.")
     private String map = "map";
 
     ShellCommand(CliContext environment) {
@@ -62,27 +62,27 @@ final class ShellCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        try (Shell shell = new Shell(environment, client, map, said())) {
-            return Boolean.getBoolean(INTERACTIVE_PROPERTY) ? talk(shell) : carryOut(shell);
+        try (Shell shell = new Shell(environment, client, map, sharedOptions())) {
+            return Boolean.getBoolean(INTERACTIVE_PROPERTY) ? runInteractive(shell) : runScript(shell);
         }
     }
 
-    /** What says which cluster it is, as it was written. */
-    private Map<String, String> said() {
-        Map<String, String> said = new HashMap<>();
+    /** Returns the connection options as the user typed them, by option name. */
+    private Map<String, String> sharedOptions() {
+        Map<String, String> sharedOptions = new HashMap<>();
         for (OptionSpec option : spec.options()) {
             if (!option.originalStringValues().isEmpty()
                     && !option.longestName().equals("--map")) {
-                said.put(option.longestName(), String.join(",", option.originalStringValues()));
+                sharedOptions.put(option.longestName(), String.join(",", option.originalStringValues()));
             }
         }
-        return said;
+        return sharedOptions;
     }
 
-    private int carryOut(Shell shell) throws IOException {
+    private int runScript(Shell shell) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(environment.in(), StandardCharsets.UTF_8));
         for (String line = lines.readLine(); line != null && shell.isOpen(); line = lines.readLine()) {
-            int code = shell.carryOut(line);
+            int code = shell.runLine(line);
             if (code != ExitCode.OK.code()) {
                 return code;
             }
@@ -90,7 +90,7 @@ final class ShellCommand implements Callable<Integer> {
         return ExitCode.OK.code();
     }
 
-    private static int talk(Shell shell) throws IOException {
+    private static int runInteractive(Shell shell) throws IOException {
         try (Terminal terminal = TerminalBuilder.builder().build()) {
             Thread self = Thread.currentThread();
             terminal.handle(Terminal.Signal.INT, signal -> self.interrupt());
@@ -102,13 +102,13 @@ final class ShellCommand implements Callable<Integer> {
                     .build();
             while (shell.isOpen()) {
                 try {
-                    shell.carryOut(reader.readLine(PROMPT));
+                    shell.runLine(reader.readLine(PROMPT));
                 } catch (UserInterruptException e) {
-                    // Ctrl+C drops the line; a command that runs is interrupted by it, and says so.
+                    // Ctrl+C discards the line. A running command is interrupted instead, and reports that itself.
                 } catch (EndOfFileException e) {
                     break;
                 }
-                Thread.interrupted(); // that of a command that has ended
+                Thread.interrupted(); // clears an interrupt meant for the finished command
             }
         }
         return ExitCode.OK.code();

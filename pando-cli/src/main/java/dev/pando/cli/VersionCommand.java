@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "version",
         description = {
-            "Shows which version this is, what it was built from, the Java that runs it, and the formats that it"
-                    + " writes: what a report of a fault should have in it.",
+            "Shows the version, source commit, Java runtime and format versions. Include this output in"
+                    + " bug reports.",
             "With --json: one object with version, commit, java, system, and formats with log, snapshot and wire."
         })
 final class VersionCommand implements Callable<Integer> {
@@ -58,13 +58,13 @@ final class VersionCommand implements Callable<Integer> {
         return ExitCode.OK.code();
     }
 
-    /** As the jar's manifest has it. */
+    /** Returns the version from the jar's manifest. */
     static String version() {
         String version = Main.class.getPackage().getImplementationVersion();
         return version == null ? "(not packaged)" : version;
     }
 
-    /** What the {@code pando} script says of the sources that it has built. */
+    /** Returns the source commit, which the {@code pando} script passes as a system property. */
     private static String commit() {
         String commit = System.getProperty("pando.commit", "");
         return commit.isEmpty() ? UNKNOWN : commit;

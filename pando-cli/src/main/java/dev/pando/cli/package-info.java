@@ -1,4 +1,7 @@
-/** The {@code pando} program: its commands, and what they share. {@link dev.pando.cli.demo} is the main job. */
+/**
+ * The {@code pando} command-line tool: its entry point and interactive shell. The other commands are in sub-packages,
+ * none of which may depend on this package.
+ */
 @NullMarked
 package dev.pando.cli;
 

@@ -57,7 +57,7 @@ final class AppendCommandTest {
         assertThat(cli.out()).isEmpty();
         assertThat(cli.err())
                 .isEqualTo(
-                        "pando append: line 3 was not acknowledged, the 2 before it are appended, the last at index 5:"
+                        "pando append: line 3 was not acknowledged, the 2 before it were appended, the last at index 5:"
                                 + " The payload has 6 bytes; at most 5 are allowed.\n");
     }
 
@@ -73,8 +73,9 @@ final class AppendCommandTest {
         assertThat(cluster.payloads()).containsExactly("a");
         assertThat(cli.err())
                 .isEqualTo(
-                        "pando append: line 2 has more than the 67,108,864 bytes that an entry may have, the 1 before"
-                                + " it are appended, the last at index 4; split the line, then append from it on\n");
+                        "pando append: line 2 exceeds the maximum entry size of 67,108,864 bytes, the 1 before"
+                                + " it were appended, the last at index 4; split the line,"
+                                + " then append again starting from that line\n");
     }
 
     @Test
@@ -83,7 +84,7 @@ final class AppendCommandTest {
                 .isEqualTo(1);
 
         assertThat(cli.err())
-                .isEqualTo("pando append: %s does not exist; give a file that does, or - for standard input%n"
+                .isEqualTo("pando append: %s does not exist; give an existing file, or - for standard input%n"
                         .formatted(folder.resolve("none")));
         assertThat(cluster.calls).isEmpty();
     }

@@ -25,8 +25,8 @@ final class BackupCommandTest {
         assertThat(cli.run("backup", "--via", "a:1", file())).isZero();
         assertThat(cli.out())
                 .isEqualTo("entries 1 to " + last + " of cluster "
-                        + cluster.status().cluster() + " are in " + file() + " (8 bytes); `pando start --restore "
-                        + file() + "` makes a new cluster of them\n");
+                        + cluster.status().cluster() + " were written to " + file() + " (8 bytes); `pando start --restore "
+                        + file() + "` creates a new cluster from this backup\n");
         assertThat(dir.resolve("b")).hasContent("a backup");
         assertThat(dir).isDirectoryNotContaining("glob:**.part");
     }
@@ -47,7 +47,7 @@ final class BackupCommandTest {
         assertThat(cli.run("backup", "--via", "a:1", file())).isEqualTo(1);
         assertThat(cli.err())
                 .isEqualTo("pando backup: " + file()
-                        + " is there already: give the backup another name, or move that file away.\n");
+                        + " already exists: choose another name, or move that file.\n");
         assertThat(dir.resolve("b")).hasContent("mine");
     }
 

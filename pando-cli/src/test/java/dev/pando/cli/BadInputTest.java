@@ -112,7 +112,7 @@ final class BadInputTest {
         String none = folder.resolve("none.pem").toString();
         assertThat(cli.run("status", "--via", "127.0.0.1:1", "--tls-cert", none))
                 .isEqualTo(2);
-        assertSaid("--tls-cert, --tls-key and --tls-ca belong together");
+        assertSaid("--tls-cert, --tls-key and --tls-ca must be given together");
 
         String[] files = {"--tls-cert", none, "--tls-key", none, "--tls-ca", none};
         assertThat(cli.run(and(files, "status", "--via", "127.0.0.1:1"))).isEqualTo(2);
@@ -232,7 +232,7 @@ final class BadInputTest {
         assertThat(cli.in(("a\n" + justRight + "\n" + tooLong + "\nb\n").getBytes(UTF_8))
                         .run("append", "--via", seed.address()))
                 .isEqualTo(1);
-        assertSaid("line 3 was not acknowledged, the 2 before it are appended");
+        assertSaid("line 3 was not acknowledged, the 2 before it were appended");
         assertThat(cli.run("tail", "--via", seed.address())).isZero();
         assertThat(cli.out()).startsWith("a\n" + justRight + "\n").doesNotContain(tooLong);
     }

@@ -89,10 +89,10 @@ final class HttpServerOptionsTest {
 
         assertThat(cli.run("start", "--listen", ":1", "--data", "/d", "--http-token-file", "/t"))
                 .isEqualTo(ExitCode.USAGE.code());
-        assertThat(cli.err()).contains("--http-token-file is for a member with --http");
+        assertThat(cli.err()).contains("--http-token-file requires --http");
         assertThat(cli.run("start", "--listen", ":1", "--data", "/d", "--http", ":0", "--http-token-file", "/none"))
                 .isEqualTo(ExitCode.USAGE.code());
-        assertThat(cli.err()).contains("the token can't be read from /none");
+        assertThat(cli.err()).contains("cannot read the token from /none");
         assertThat(cluster.calls).isEmpty();
     }
 

@@ -21,6 +21,6 @@ final class LeaveCommandTest {
         assertThat(cli.run("leave", "--via", "h:1,h:2")).isEqualTo(2);
 
         assertThat(cluster.left).isZero();
-        assertThat(cli.err()).contains("Give --via one address: that of the member that is to leave");
+        assertThat(cli.err()).contains("--via must be exactly one address: the member that should leave");
     }
 }

@@ -55,7 +55,7 @@ final class MainTest {
 
         assertThat(cli.out())
                 .startsWith("Usage: pando " + command)
-                .contains("--help", "--verbose", "Exit codes:", "wrong options or arguments")
+                .contains("--help", "--verbose", "Exit codes:", "invalid options or arguments")
                 .doesNotContain("--exit-with-stdin");
         assertThat(cli.err()).isEmpty();
     }
@@ -148,7 +148,7 @@ final class MainTest {
                 .isEqualTo(2);
 
         assertThat(cli.out()).isEmpty();
-        assertThat(cli.err()).hasLineCount(1).startsWith("pando").contains("--help` lists what there is.");
+        assertThat(cli.err()).hasLineCount(1).startsWith("pando").contains("--help` shows the usage.");
     }
 
     private static List<String> commands() {

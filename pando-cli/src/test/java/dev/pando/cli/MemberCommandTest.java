@@ -39,7 +39,7 @@ final class MemberCommandTest {
         assertThat(cluster.calls).containsExactly("start :10240");
         assertThat(cli.out())
                 .isEqualTo("member 1a2b3c4d listens on 127.0.0.1:10240, cluster 00000000000000c100000000000000c2, data"
-                        + " in /d/1\nmember 1a2b3c4d closed; resume it with its data\n");
+                        + " in /d/1\nmember 1a2b3c4d closed; restart it with `pando resume` and the same data directory\n");
     }
 
     @Test
@@ -139,7 +139,7 @@ final class MemberCommandTest {
             value = {
                 "--priority 101       | 101",
                 "--max-protocol-level 0 | Protocol levels begin with 1",
-                "--compact-after 1MiB | --compact-after is for a member with a --map",
+                "--compact-after 1MiB | --compact-after requires --map",
                 "--map m --compact-after 0 | A log is compacted after 1 byte or more, not 0",
                 "--segment 1KiB       | A segment has 8 KiB to 1 GiB, not 1024 bytes",
                 "--snapshot-rate 1KiB | A snapshot is given at 256 KiB/s or more"
@@ -178,7 +178,7 @@ final class MemberCommandTest {
         assertThat(cli.run("replace", "abcd", "--listen", ":1", "--data", dir.toString(), "--via", "a:1"))
                 .isEqualTo(2);
         assertThat(cluster.calls).containsExactly("connect [a:1] for PT10S");
-        assertThat(cli.err()).startsWith("pando replace: no member is called 'abcd'; nothing was done.");
+        assertThat(cli.err()).startsWith("pando replace: no member matches 'abcd'; nothing was changed.");
     }
 
     @Test
@@ -216,7 +216,7 @@ final class MemberCommandTest {
 
         assertThat(cli.run("start", "--listen", ":1", "--data", "/d")).isZero();
 
-        assertThat(cli.out()).endsWith("member 1a2b3c4d left the cluster; its data can't be resumed\n");
+        assertThat(cli.out()).endsWith("member 1a2b3c4d left the cluster; its data directory cannot be resumed\n");
     }
 
     @Test
@@ -236,7 +236,7 @@ final class MemberCommandTest {
         assertThat(runStoppedBy(new IllegalStateException("invariant"))).isEqualTo(1);
         assertThat(cli.err())
                 .isEqualTo("pando start: unexpected error: java.lang.IllegalStateException: invariant; run the command"
-                        + " again with --verbose to see where it comes from\n");
+                        + " again with --verbose for a stack trace\n");
     }
 
     @Test

@@ -29,7 +29,7 @@ final class MembersCommandTest {
         assertThat(cli.run("members", "--via", "h:1")).isZero();
 
         assertThat(cli.out()).isEqualTo("""
-                        1a2b3c4d (127.0.0.1:10240) leads in term 1
+                        1a2b3c4d (127.0.0.1:10240) is the leader in term 1
 
                         member    address          role     state        lag
                         1a2b3c4d  127.0.0.1:10240  leader   ok           0

@@ -86,7 +86,7 @@ final class OfflineCommandsTest {
                         "identity  144  member 00000000000000010000000000000002, ESTABLISHED  ok",
                         "groups/0000000000000000/vote  16,384  term 1, no vote  ok",
                         LOG + "  8,192  entries 1 to 3, term 1  ok",
-                        "a start goes on after entry 3, with entries up to 2 known to be committed");
+                        "the member would start: its log ends at entry 3, with entries up to 2 known to be committed");
     }
 
     @Test
@@ -94,7 +94,7 @@ final class OfflineCommandsTest {
         harm(SECOND_PAYLOAD);
         assertThat(cli.run("verify", data.toString())).isEqualTo(1);
         assertThat(cli.out())
-                .contains("damage: " + data.resolve(LOG) + " at offset ", "(entry 2): ", "a start is refused: ");
+                .contains("damage: " + data.resolve(LOG) + " at offset ", "(entry 2): ", "the member would not start: ");
 
         assertThat(cli.run("verify", data.toString(), "--json")).isEqualTo(1);
         JsonNode report = Json.parse(cli.out());
@@ -154,8 +154,8 @@ final class OfflineCommandsTest {
         assertThat(cli.run("repair", data.toString())).as(cli.err()).isZero();
         assertThat(cli.out())
                 .isEqualTo("deleted: " + leftOver + "\n"
-                        + "the member goes on after entry 3, with entries up to 2 known to be committed\n"
-                        + "everything as it was before is in " + data + ".before-repair\n");
+                        + "the log ends at entry 3, with entries up to 2 known to be committed\n"
+                        + "the original directory was copied to " + data + ".before-repair\n");
         assertThat(leftOver).doesNotExist();
         assertThat(Path.of(data + ".before-repair").resolve(data.relativize(leftOver)))
                 .exists();
@@ -173,7 +173,7 @@ final class OfflineCommandsTest {
             for (String command : List.of("verify", "dump", "repair")) {
                 assertThat(cli.run(command, data.toString())).as(command).isEqualTo(2);
                 assertThat(cli.err())
-                        .contains("A member runs in " + data + ": stop it first")
+                        .contains("A running member is using " + data + ": stop it first")
                         .hasLineCount(1);
             }
         }

@@ -111,7 +111,7 @@ final class RealMembersTest {
                         .isEqualTo(member.path("address").asText().equals(second.address()) ? "leader" : "voter");
             }
             assertThat(cli.run("transfer", "--via", seed.address())).isZero();
-            assertThat(cli.out()).contains("(" + seed.address() + ") leads in term ");
+            assertThat(cli.out()).contains("(" + seed.address() + ") is the leader in term ");
         }
     }
 

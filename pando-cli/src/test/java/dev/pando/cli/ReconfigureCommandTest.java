@@ -68,8 +68,8 @@ final class ReconfigureCommandTest {
 
         assertThat(cli.err())
                 .isEqualTo(
-                        "pando reconfigure: there is nothing to change: say --promote, --demote or --remove, each with"
-                                + " members\n");
+                        "pando reconfigure: nothing to change: give --promote, --demote or --remove with at least one"
+                                + " member\n");
         assertThat(cli.run("reconfigure", "--via", "h:1", "--remove", "1a2b", "--if-roster", "-1"))
                 .isEqualTo(2);
         assertThat(cluster.reconfigurations).isEmpty();
@@ -81,7 +81,7 @@ final class ReconfigureCommandTest {
                 .isEqualTo(2);
 
         assertThat(cluster.reconfigurations).isEmpty();
-        assertThat(cli.err()).startsWith("pando reconfigure: no member is called 'abcd'; nothing was done.");
+        assertThat(cli.err()).startsWith("pando reconfigure: no member matches 'abcd'; nothing was changed.");
     }
 
     @Test
@@ -91,7 +91,7 @@ final class ReconfigureCommandTest {
         assertThat(cli.run("reconfigure", "--via", "h:1", "--remove", "7777", "--if-roster", "12"))
                 .isEqualTo(1);
         assertThat(cli.err())
-                .isEqualTo("pando reconfigure: The current configuration is at 14, not at 12. It has not taken effect:"
-                        + " `pando members --via h:1` shows who there is, and how they are.\n");
+                .isEqualTo("pando reconfigure: The current configuration is at 14, not at 12. The operation did not take effect:"
+                        + " `pando members --via h:1` shows the current members and their states.\n");
     }
 }

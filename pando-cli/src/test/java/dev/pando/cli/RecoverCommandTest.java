@@ -16,9 +16,9 @@ final class RecoverCommandTest {
         assertThat(cluster.calls).containsExactly("recover /d", "close");
         assertThat(cli.out()).isEqualTo("""
                         member 1a2b3c4d000000000000000000000001 of cluster 00000000000000c100000000000000c2 has entries up to 12 of term 3
-                        those up to 10 are known to have been committed; those after that may have been or not, and are in the new cluster
-                        what the lost members had committed beyond 12 is lost: take the member with the highest last term, and of those the highest last index
-                        nothing was done; say --yes to make a new cluster of it
+                        entries up to 10 are known to be committed; later entries may be uncommitted, but the new cluster includes them
+                        any entries that the lost members committed after 12 are lost: recover from the member with the highest last term, then the highest last index
+                        nothing was changed; add --yes to create a new cluster from this data
                         """);
     }
 
@@ -28,8 +28,8 @@ final class RecoverCommandTest {
 
         assertThat(cluster.calls).containsExactly("recover /d", "run", "close");
         assertThat(cli.out()).endsWith("""
-                        the data of before is in /d.before-recovery
-                        it is the only member of the new cluster 00000000000000d100000000000000d2: `pando resume --data /d --listen [HOST]:PORT` starts it, and others join it with empty directories
+                        the old data was saved in /d.before-recovery
+                        this is now the only member of the new cluster 00000000000000d100000000000000d2: run `pando resume --data /d --listen [HOST]:PORT` to start it, then join other members with empty data directories
                         """);
     }
 

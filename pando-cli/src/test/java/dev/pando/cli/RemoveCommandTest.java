@@ -58,7 +58,7 @@ final class RemoveCommandTest {
         assertThat(cli.err()).hasLineCount(1).contains("'" + name + "'");
         if (!name.endsWith("000")) {
             assertThat(cli.err())
-                    .isEqualTo("pando remove: no member is called '" + name + "'; nothing was done. The cluster has"
+                    .isEqualTo("pando remove: no member matches '" + name + "'; nothing was changed. The cluster has"
                             + " 1a2b3c4d000000000000000000000001 at 127.0.0.1:10240,"
                             + " 5e6f7a8b000000000000000000000002 at 127.0.0.1:10241.\n");
         }
@@ -72,7 +72,7 @@ final class RemoveCommandTest {
 
         assertThat(cluster.removed).isEmpty();
         assertThat(cli.err())
-                .startsWith("pando remove: more than one member is called '5e6f'; nothing was done. The cluster has")
+                .startsWith("pando remove: more than one member matches '5e6f'; nothing was changed. The cluster has")
                 .contains("5e6f7a8b000000000000000000000002", "5e6f0000000000000000000000000003 at host:10242");
     }
 
@@ -81,7 +81,7 @@ final class RemoveCommandTest {
     void whatIsNoNameIsRefused(String name) {
         assertThat(cli.run("remove", name, "--via", "h:1")).isEqualTo(2);
 
-        assertThat(cli.err()).contains("'" + name + "' names no member; name it by its id");
+        assertThat(cli.err()).contains("'" + name + "' does not identify a member; give its id");
     }
 
     @Test
@@ -90,18 +90,18 @@ final class RemoveCommandTest {
         assertThat(cli.run("remove", "5e6f", "--via", "h:1,h:2")).isEqualTo(1);
         assertThat(cli.err())
                 .isEqualTo(
-                        "pando remove: The last voter can't be removed. It has not taken effect: `pando members --via"
-                                + " h:1,h:2` shows who there is, and how they are.\n");
+                        "pando remove: The last voter can't be removed. The operation did not take effect: `pando members --via"
+                                + " h:1,h:2` shows the current members and their states.\n");
 
         cluster.failure = new OutcomeUnknownException("Nobody said.");
         assertThat(cli.run("remove", "5e6f", "--via", "h:1")).isEqualTo(3);
         assertThat(cli.err())
-                .isEqualTo("pando remove: Nobody said. It may have taken effect, or may yet: `pando members --via h:1`"
-                        + " shows whether it has; if not, say it again.\n");
+                .isEqualTo("pando remove: Nobody said. The operation may have taken effect, or may still do so: `pando members --via h:1`"
+                        + " shows whether it did; if not, retry.\n");
 
         cluster.failure = new NoLeaderException("Nobody leads.");
         assertThat(cli.run("remove", "5e6f", "--via", "h:1")).isEqualTo(4);
-        assertThat(cli.err()).contains("Nobody leads. It has not taken effect");
+        assertThat(cli.err()).contains("Nobody leads. The operation did not take effect");
         assertThat(cli.out()).isEmpty();
     }
 }

@@ -30,7 +30,7 @@ final class ShellTest {
                 .isZero();
 
         assertThat(cluster.payloads()).containsExactly("hello world", "two  spaces");
-        assertThat(cli.out()).startsWith("4\n5\n").contains("leads in term 1");
+        assertThat(cli.out()).startsWith("4\n5\n").contains("is the leader in term 1");
         assertThat(cli.err()).isEmpty();
     }
 
@@ -39,7 +39,7 @@ final class ShellTest {
         assertThat(shell("stauts\nappend never\n")).isEqualTo(2);
 
         assertThat(cluster.payloads()).isEmpty();
-        assertThat(cli.err()).hasLineCount(1).contains("Did you mean `status`", "`--help` lists what there is.");
+        assertThat(cli.err()).hasLineCount(1).contains("Did you mean `status`", "`--help` shows the usage.");
     }
 
     @Test

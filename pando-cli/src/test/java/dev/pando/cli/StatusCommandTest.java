@@ -48,7 +48,7 @@ final class StatusCommandTest {
 
         assertThat(cli.run("status", "--via", "h:1")).isZero();
 
-        assertThat(cli.out()).contains("\nmay lose    no voter: all that answer are needed\n");
+        assertThat(cli.out()).contains("\ncan lose    no voter: the quorum needs every responding voter\n");
     }
 
     @Test
@@ -59,7 +59,7 @@ final class StatusCommandTest {
 
         assertThat(cli.run("status", "--via", "h:1")).isZero();
 
-        assertThat(cli.out()).contains("\nmay lose    any 1 voter\n");
+        assertThat(cli.out()).contains("\ncan lose    any 1 voter\n");
     }
 
     @Test
@@ -69,14 +69,14 @@ final class StatusCommandTest {
         assertThat(cli.run("status", "--via", "h:1")).isZero();
 
         assertThat(cli.out())
-                .contains("\nprotocol    level 1; 2 once all members know it: not yet 5e6f7a8b (127.0.0.1:10241)\n");
+                .contains("\nprotocol    level 1; 2 once all members support it: waiting for 5e6f7a8b (127.0.0.1:10241)\n");
     }
 
     @Test
     void machinesAreShownWhereThereAreSome() {
         cluster.machines = new MachinesStatus(5, 0, "");
         assertThat(cli.run("status", "--via", "h:1")).isZero();
-        assertThat(cli.out()).contains("\nmachines    of 1a2b3c4d: carried out up to 5\n");
+        assertThat(cli.out()).contains("\nmachines    of 1a2b3c4d: applied up to 5\n");
     }
 
     @Test
@@ -98,20 +98,20 @@ final class StatusCommandTest {
                         leader      1a2b3c4d (127.0.0.1:10240)
                         committed   2 of 2
                         can commit  yes
-                        may lose    no voter: all that answer are needed
+                        can lose    no voter: the quorum needs every responding voter
                         protocol    level 1
 
                         member    address          role    state        match  lag  heard  round trip
                         1a2b3c4d  127.0.0.1:10240  leader  ok           2      0    0 ms   0.0 ms
                         5e6f7a8b  127.0.0.1:10241  voter   unreachable  -      -    -      -
 
-                        measured    by 1a2b3c4d, which is up for 65 s
-                        log         4.0 kB from entry 1 on; no snapshot
+                        reported by 1a2b3c4d, uptime 65 s
+                        log         4.0 kB from entry 1; no snapshot
                         appends     0, 0 bytes
-                        commit      half within 0.7 ms, 99% within 1.2 ms, all within 9.0 ms
-                        sync        half within 0.6 ms, 99% within 1.0 ms, all within 8.0 ms
+                        commit      p50 0.7 ms, p99 1.2 ms, max 9.0 ms
+                        sync        p50 0.6 ms, p99 1.0 ms, max 8.0 ms
                         network     2 connections, 12.0 MB sent, - received
-                        waiting     0 appends; 0 entries to be committed, 0 to be applied
+                        waiting     0 appends; 0 uncommitted entries, 0 unapplied
 
                               61 s ago  Leads in term 1.
                         """);
@@ -139,6 +139,6 @@ final class StatusCommandTest {
 
         assertThat(cli.out())
                 .containsSubsequence(
-                        "\nappends     250, 25.0 kB\n", "\nappends     500, 50.0 kB; 500 a second, 50.0 kB\n");
+                        "\nappends     250, 25.0 kB\n", "\nappends     500, 50.0 kB; 500 per second, 50.0 kB\n");
     }
 }

@@ -55,7 +55,7 @@ final class TailCommandTest {
     void indexesBeginAtOne() {
         assertThat(cli.run("tail", "--via", "h:1", "--from", "0")).isEqualTo(2);
 
-        assertThat(cli.err()).contains("Indexes begin at 1: give --from 1 or more, not 0");
+        assertThat(cli.err()).contains("--from must be at least 1, not 0");
     }
 
     @Test

@@ -2,7 +2,7 @@ package dev.pando.cli.member;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Member;
-import dev.pando.cli.lab.process.OwnUsage;
+import dev.pando.cli.support.OwnUsage;
 import dev.pando.cli.options.MemberOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * A member that is this process: says that it runs, and ends with it. SIGTERM, SIGINT, and the end of standard input
- * if asked, close it in good order.
+ * Runs a member for the lifetime of this process, and prints a line when it is up and when it stops. SIGTERM, SIGINT
+ * and, with {@code --exit-with-stdin}, the end of standard input shut it down gracefully.
  */
 final class ForegroundMember {
     private final Member member;
@@ -36,19 +36,19 @@ final class ForegroundMember {
         this.environment = environment;
     }
 
-    /** Returns when the member was closed or has left; throws what stopped it otherwise. */
+    /** Blocks until the member is closed or has left. If the member fails instead, throws the cause. */
     ExitCode run() {
         ShutdownHook hook = ShutdownHook.add("pando-close", this::closeAndHalt);
         try {
-            say("up");
+            printEvent("up");
             if (options.exitWithStdin()) {
                 Thread reader = new Thread(this::readInput, "pando-stdin");
                 reader.setDaemon(true);
                 reader.start();
             }
             member.closed().join();
-            http.ifPresent(HttpServer::close); // whoever has asked for it hears that it is done
-            say(closing ? "closed" : "left");
+            http.ifPresent(HttpServer::close); // lets a pending removal request get its response
+            printEvent(closing ? "closed" : "left");
             return ExitCode.OK;
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
@@ -57,11 +57,11 @@ final class ForegroundMember {
         }
     }
 
-    private void say(String event) {
+    private void printEvent(String event) {
         print(options.json() ? json(event) : text(event));
     }
 
-    /** One line, flushed at once: scripts wait for it. */
+    /** Prints one line and flushes it, because scripts wait for it. */
     private void print(String line) {
         PrintStream out = environment.out();
         out.println(line);
@@ -75,8 +75,8 @@ final class ForegroundMember {
                 "%s listens on %s, cluster %s, data in %s"
                                 .formatted(name, member.self().address(), cluster(), data())
                         + http.map(server -> ", HTTP at " + server.uri()).orElse("");
-            case "left" -> name + " left the cluster; its data can't be resumed";
-            default -> name + " closed; resume it with its data";
+            case "left" -> name + " left the cluster; its data directory cannot be resumed";
+            default -> name + " closed; restart it with `pando resume` and the same data directory";
         };
     }
 
@@ -106,7 +106,10 @@ final class ForegroundMember {
         return options.data().toAbsolutePath().normalize().toString();
     }
 
-    /** Closes the member at the end. Until then each line asks what the process has used: who measures wants to know. */
+    /**
+     * Reads standard input and closes the member when it ends. Each line read prints the process's resource usage,
+     * which benchmarks rely on.
+     */
     private void readInput() {
         InputStream in = environment.in();
         byte[] bytes = new byte[1024];
@@ -119,13 +122,13 @@ final class ForegroundMember {
                 }
             }
         } catch (IOException e) {
-            environment.err().println("pando: standard input failed, closing: " + e.getMessage());
+            environment.err().println("pando: cannot read standard input, shutting down: " + e.getMessage());
         }
         closing = true;
         member.close();
     }
 
-    /** Runs when a signal ends the process: its exit code would be the signal's, were it not for the halt. */
+    /** Shutdown hook. Halts the JVM explicitly, because the exit code would otherwise be that of the signal. */
     private void closeAndHalt() {
         closing = true;
         ExitCode exitCode = ExitCode.OK;

@@ -16,11 +16,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows how much of the log a member has that joins. It can't say so itself before it has joined, so the cluster is asked: its
- * leader knows.
+ * Shows a progress bar while a joining member catches up. The member is not available to query until it has joined, so
+ * this class polls the cluster for the leader's view.
  */
 final class JoinProgress {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private final CliContext environment;
     private final List<String> via;
@@ -39,10 +39,10 @@ final class JoinProgress {
     }
 
     /**
-     * Has a member join, and shows meanwhile how far it is, if anybody watches.
+     * Runs the join, and shows its progress if standard error is a terminal.
      *
-     * @param via members of the cluster
-     * @param options the member's
+     * @param via addresses of cluster members
+     * @param options the joining member's options
      */
     static Member during(
             CliContext environment, List<String> via, RaftOptions options, String listen, Supplier<Member> join) {
@@ -50,7 +50,7 @@ final class JoinProgress {
             return join.get();
         }
         JoinProgress progress = new JoinProgress(environment, via, options, listen);
-        Poller polling = Poller.every(progress::look);
+        Poller polling = Poller.every(progress::poll);
         try {
             return join.get();
         } finally {
@@ -60,10 +60,10 @@ final class JoinProgress {
     }
 
     /** Runs on the polling thread. */
-    private synchronized void look() {
+    private synchronized void poll() {
         try {
             if (client == null) {
-                client = environment.library().connect(via, PATIENCE, tls);
+                client = environment.library().connect(via, CONNECT_TIMEOUT, tls);
             }
             Status status = client.status();
             status.members().stream()
@@ -73,7 +73,7 @@ final class JoinProgress {
                     .findFirst()
                     .ifPresent(joiner -> show(joiner, status.commitIndex()));
         } catch (RaftException e) {
-            // Nobody answers for now: the join itself says so if it stays like that.
+            // No member responded. If that persists, the join itself reports it.
         }
     }
 

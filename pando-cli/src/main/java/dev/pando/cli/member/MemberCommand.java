@@ -27,7 +27,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs a member in the foreground: what {@code start}, {@code resume}, {@code join} and {@code replace} have in common. */
+/**
+ * Base class of the commands that run a member in the foreground: {@code start}, {@code resume}, {@code join} and
+ * {@code replace}.
+ */
 public abstract class MemberCommand implements Callable<Integer> {
     private final CliContext environment;
 
@@ -63,13 +66,13 @@ public abstract class MemberCommand implements Callable<Integer> {
 
     @Command(
             name = "start",
-            description = "Starts the first member of a new cluster, in the foreground. On a data directory that has"
-                    + " state it resumes that member, and never founds a second cluster.")
+            description = "Starts the first member of a new cluster, in the foreground. If the data directory already"
+                    + " holds a member, resumes that member instead of creating a second cluster.")
     public static final class Start extends MemberCommand {
         @Option(
                 names = "--restore",
                 paramLabel = "FILE",
-                description = "Give the new cluster the log of a backup; the data directory must be empty.")
+                description = "Initialize the new cluster from a backup. The data directory must be empty.")
         private @Nullable Path backup;
 
         public Start(CliContext environment) {
@@ -89,8 +92,8 @@ public abstract class MemberCommand implements Callable<Integer> {
 
     @Command(
             name = "resume",
-            description = "Resumes a member from its data directory, in the foreground. It never founds a cluster and"
-                    + " never joins one, so that a disk that is not mounted can't: what a service unit should use.")
+            description = "Resumes a member from its data directory, in the foreground. Never creates or joins a"
+                    + " cluster, so it fails safely if the disk is not mounted. Use it in service units.")
     public static final class Resume extends MemberCommand {
         public Resume(CliContext environment) {
             super(environment);
@@ -102,19 +105,19 @@ public abstract class MemberCommand implements Callable<Integer> {
         }
     }
 
-    /** Options of those who come into a cluster. */
+    /** Options of the commands that join a cluster. */
     static final class JoinOptions {
         @Option(
                 names = "--via",
                 required = true,
                 split = ",",
                 paramLabel = "HOST:PORT",
-                description = "Members of the cluster: one that works is enough, more are separated by commas.")
+                description = "Comma-separated addresses of cluster members. One reachable member is enough.")
         private List<String> via = List.of();
 
         @Option(
                 names = "--replica",
-                description = "Join as a read replica: it receives the log and serves reads, and has no vote.")
+                description = "Join as a read replica, which receives the log and serves reads but does not vote.")
         private boolean isReplica;
 
         private Member join(CliContext environment, RaftOptions raftOptions, String listen) {
@@ -127,9 +130,9 @@ public abstract class MemberCommand implements Callable<Integer> {
 
     @Command(
             name = "join",
-            description = "Joins a cluster, in the foreground; says so when it is a voter that has caught up, or with"
-                    + " --replica a read replica. On a data directory that has state it resumes that member; one that had"
-                    + " not finished joining goes on.")
+            description = "Joins a cluster, in the foreground. Prints a line once the member has caught up and is a"
+                    + " voter (or, with --replica, a read replica). If the data directory already holds a member,"
+                    + " resumes it and completes any unfinished join.")
     public static final class Join extends MemberCommand {
         @Mixin
         private JoinOptions join = new JoinOptions();
@@ -147,21 +150,21 @@ public abstract class MemberCommand implements Callable<Integer> {
     @Command(
             name = "replace",
             description = {
-                "Joins a cluster in the place of a member that is lost for good with its disk, at its address or"
-                        + " another: that one is removed as this one is added.",
-                "As long as the other one answers nothing is done. On a data directory that has state it resumes that"
-                        + " member; one that had not finished joining goes on."
+                "Joins a cluster as the replacement for a member whose data is permanently lost, and"
+                        + " removes that member. The new member may use the same address or another.",
+                "Does nothing while the old member still responds. If the data directory already holds"
+                        + " a member, resumes it and completes any unfinished join."
             })
     public static final class Replace extends MemberCommand {
-        /** For the cluster to say who is called that. */
-        private static final Duration ASK_LIMIT = Duration.ofSeconds(10);
+        /** Timeout for resolving the lost member's name through the cluster. */
+        private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
         @Mixin
         private JoinOptions join = new JoinOptions();
 
         @Parameters(
                 paramLabel = MemberSelector.LABEL,
-                description = "The member that is lost, " + MemberSelector.DESCRIPTION)
+                description = "The lost member: " + MemberSelector.DESCRIPTION)
         private String name = "";
 
         public Replace(CliContext environment) {
@@ -174,20 +177,23 @@ public abstract class MemberCommand implements Callable<Integer> {
             return join.join(environment(), lost == null ? raftOptions : raftOptions.replaces(lost), listen);
         }
 
-        /** Null where joining has begun and nobody can say who it is, who may be gone already: the directory knows. */
+        /**
+         * Resolves the id of the member to replace. Returns null if that fails but the join has already begun: the old
+         * member may be removed by now, and the data directory records its id.
+         */
         private @Nullable MemberId lost(PandoFacade library) {
             try (PandoClient client =
-                    library.connect(join.via, ASK_LIMIT, options().tls())) {
+                    library.connect(join.via, LOOKUP_TIMEOUT, options().tls())) {
                 return MemberSelector.find(name, client.members()).id();
             } catch (CommandException | RaftException e) {
-                if (hasBegun()) {
+                if (hasStartedJoining()) {
                     return null;
                 }
                 throw e;
             }
         }
 
-        private boolean hasBegun() {
+        private boolean hasStartedJoining() {
             try {
                 return DataDirectory.holdsMember(new FileDisk(), data());
             } catch (StorageException e) {

@@ -11,18 +11,18 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Shows how much of a backup is in a data directory, by the files there. */
+/** Shows a progress bar for a restore, estimated from the size of the files in the data directory. */
 final class RestoreProgress {
     private RestoreProgress() {}
 
-    /** Makes a member of a backup, and shows meanwhile how far that is, if anybody watches. */
+    /** Runs the restore, and shows its progress if standard error is a terminal. */
     static Member during(CliContext environment, Path backup, Path data, Supplier<Member> restore) {
         if (!environment.terminal()) {
             return restore.get();
         }
         long total = backup.toFile().length();
         Progress progress = Progress.of(environment, "restore", total, " MB", 1_000_000);
-        Poller polling = Poller.every(() -> look(data, total, progress));
+        Poller polling = Poller.every(() -> poll(data, total, progress));
         try {
             return restore.get();
         } finally {
@@ -31,12 +31,12 @@ final class RestoreProgress {
         }
     }
 
-    private static void look(Path data, long total, Progress progress) {
+    private static void poll(Path data, long total, Progress progress) {
         try (Stream<Path> files = Files.walk(data)) {
             long bytes = files.mapToLong(file -> file.toFile().length()).sum();
-            progress.stepTo(Math.min(bytes, total)); // files are filled before they are written
+            progress.stepTo(Math.min(bytes, total)); // capped because files are preallocated
         } catch (IOException | UncheckedIOException e) {
-            // Not there yet, or a file went away meanwhile: the next look tells.
+            // The directory does not exist yet, or a file was just deleted. The next poll tries again.
         }
     }
 }

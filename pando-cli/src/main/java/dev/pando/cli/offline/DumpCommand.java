@@ -24,16 +24,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "dump",
         description = {
-            "Prints the entries in a member's log, committed or not, each on a line: index, term, kind, and payload in quotes, as"
-                    + " JSON has it. What is damaged is shown as such, and does not end it. Changes nothing.",
-            "With --json: an object a line with index, term, kind, timeMs, session and sequence (null where there is none),"
-                    + " machine, and payload, or payloadBase64 where it isn't UTF-8; or with lostFrom, lostTo (null where nobody"
-                    + " knows), file, offset and what."
+            "Prints the entries in a stopped member's log, committed or not, one per line: index, term,"
+                    + " kind, and payload as a JSON string. Reports corrupt ranges and continues. Read-only.",
+            "With --json: one object per line with index, term, kind, timeMs, session and sequence"
+                    + " (null if none), machine, and payload (payloadBase64 if not UTF-8). Unreadable ranges have"
+                    + " lostFrom, lostTo (null if unknown), file, offset and what."
         },
         exitCodeList = {
             " 0:all entries were printed",
-            " 1:some entries are damaged or missing",
-            " 2:wrong options or arguments; a member runs there; or it can't be read"
+            " 1:some entries are corrupt or missing",
+            " 2:invalid options or arguments, or the directory is in use or unreadable"
         })
 public final class DumpCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -45,10 +45,10 @@ public final class DumpCommand implements Callable<Integer> {
     @Mixin
     private OfflineOptions offline = new OfflineOptions();
 
-    @Option(names = "--from", paramLabel = "N", description = "The first index. Default: the first that is there.")
+    @Option(names = "--from", paramLabel = "N", description = "The first index to print. Default: the start of the log.")
     private long from = 1;
 
-    @Option(names = "--to", paramLabel = "N", description = "The last index. Default: the last that is there.")
+    @Option(names = "--to", paramLabel = "N", description = "The last index to print. Default: the end of the log.")
     private long to = Long.MAX_VALUE;
 
     public DumpCommand(CliContext environment) {
@@ -59,7 +59,7 @@ public final class DumpCommand implements Callable<Integer> {
     public Integer call() {
         if (from < 1 || to < from) {
             throw new CommandLine.ParameterException(
-                    spec.commandLine(), "Indexes begin at 1, and --to is not before --from: not " + from + " to " + to);
+                    spec.commandLine(), "--from must be at least 1, and --to at least --from; got " + from + " to " + to);
         }
         Printer printer = new Printer();
         try (OfflineDirectory directory = offline.open()) {
@@ -68,11 +68,11 @@ public final class DumpCommand implements Callable<Integer> {
             throw offline.unreadable(e);
         }
         environment.out().flush();
-        return (printer.isWhole ? ExitCode.OK : ExitCode.FAILED).code();
+        return (printer.isIntact ? ExitCode.OK : ExitCode.FAILED).code();
     }
 
     private final class Printer implements LogVisitor {
-        private boolean isWhole = true;
+        private boolean isIntact = true;
 
         @Override
         public void entry(LogEntry entry) {
@@ -98,7 +98,7 @@ public final class DumpCommand implements Callable<Integer> {
 
         @Override
         public void lost(long first, long last, Optional<Finding> why) {
-            isWhole = false;
+            isIntact = false;
             if (offline.json) {
                 ObjectNode node = Json.object();
                 node.put("lostFrom", first);
@@ -108,7 +108,7 @@ public final class DumpCommand implements Callable<Integer> {
                 print(Json.line(node));
             } else {
                 String which = last == first ? "" + first : first + " to " + (last == 0 ? "?" : last);
-                print(which + " lost: " + why.map(OfflineOptions::text).orElse("no file has them."));
+                print(which + " lost: " + why.map(OfflineOptions::text).orElse("no file contains these entries."));
             }
         }
 

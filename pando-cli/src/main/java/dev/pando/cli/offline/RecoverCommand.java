@@ -15,21 +15,22 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Makes a new cluster of one member's data, where so many of the others are lost for good that no quorum is left."
-                    + " The member must not run. Without --yes it only tells what there is, and what may be lost.",
-            "The data of before is kept beside the directory. The others that are left can't go on with theirs: they join as"
-                    + " new members, with empty directories.",
-            "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, recovered (true or false), and"
-                    + " newCluster and aside, which are null where nothing was done."
+            "Creates a new cluster from one stopped member's data after a quorum is permanently lost."
+                    + " Without --yes, only reports what the data holds and what may be lost.",
+            "The old data is kept next to the directory. Other surviving members cannot reuse their"
+                    + " data: they must join as new members with empty directories.",
+            "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, recovered"
+                    + " (true or false), newCluster and aside (the old data's path). The last two are null"
+                    + " without --yes."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private final CliContext environment;
 
-    @Option(names = "--data", required = true, paramLabel = "DIR", description = "The member's directory.")
+    @Option(names = "--data", required = true, paramLabel = "DIR", description = "The member's data directory.")
     private Path data = Path.of("");
 
-    @Option(names = "--yes", description = "Do it.")
-    private boolean isSure;
+    @Option(names = "--yes", description = "Perform the recovery.")
+    private boolean isConfirmed;
 
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
@@ -41,7 +42,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (Recovery recovery = environment.library().recovery(data)) {
-            Recovered done = isSure ? recovery.run() : null;
+            Recovered done = isConfirmed ? recovery.run() : null;
             if (json) {
                 environment.out().println(Json.line(json(recovery, done)));
             } else {
@@ -75,23 +76,24 @@ public final class RecoverCommand implements Callable<Integer> {
                 .out()
                 .println(
                         recovery.commitIndex() < last
-                                ? "those up to " + recovery.commitIndex()
-                                        + " are known to have been committed; those after that may have been or not, and are in"
-                                        + " the new cluster"
-                                : "all of them are known to have been committed");
+                                ? "entries up to " + recovery.commitIndex()
+                                        + " are known to be committed; later entries may be uncommitted,"
+                                                + " but the new cluster includes them"
+                                : "all of these entries are known to be committed");
         environment
                 .out()
-                .println("what the lost members had committed beyond " + last
-                        + " is lost: take the member with the highest"
-                        + " last term, and of those the highest last index");
+                .println("any entries that the lost members committed after " + last
+                        + " are lost: recover from the member with the highest last term, then the"
+                                + " highest last index");
         if (done == null) {
-            environment.out().println("nothing was done; say --yes to make a new cluster of it");
+            environment.out().println("nothing was changed; add --yes to create a new cluster from this data");
         } else {
-            environment.out().println("the data of before is in " + done.aside());
+            environment.out().println("the old data was saved in " + done.aside());
             environment
                     .out()
-                    .println("it is the only member of the new cluster " + done.cluster() + ": `pando resume --data "
-                            + data + " --listen [HOST]:PORT` starts it, and others join it with empty directories");
+                    .println("this is now the only member of the new cluster " + done.cluster() + ": run `pando resume --data "
+                            + data + " --listen [HOST]:PORT` to start it, then join other members with empty"
+                                    + " data directories");
         }
     }
 }

@@ -20,16 +20,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "repair",
         description = {
-            "Does to a member's data what its next start would do to what a crash has left: cuts off a write that is half done,"
-                    + " and deletes what is left over. Copies the directory first, if there is anything to do, and says what it"
-                    + " did. What was once durable and is damaged it never cuts: it says where that is, and what can be done.",
-            "With --json: one object with cuts (file, offset, index, what), deleted, lastIndex, commitIndex, repaired (true or"
-                    + " false) and copy (null where nothing was changed)."
+            "Runs crash recovery on a stopped member's data directory, as the next start would:"
+                    + " truncates a torn write and deletes leftover files. Copies the directory before changing"
+                    + " it. Never truncates corrupt data that was once durable; reports its location and the"
+                    + " remedy instead.",
+            "With --json: one object with cuts (truncations: file, offset, index, what), deleted,"
+                    + " lastIndex, commitIndex, repaired (true or false) and copy (null if nothing changed)."
         },
         exitCodeList = {
-            " 0:repaired, or nothing was to be repaired",
-            " 1:it can't be repaired here: the line on standard error says why, and what to do",
-            " 2:wrong options or arguments; or a member runs there"
+            " 0:repaired, or no repair was needed",
+            " 1:cannot be repaired offline; standard error gives the reason and the remedy",
+            " 2:invalid options or arguments, or the directory is in use"
         })
 public final class RepairCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -37,8 +38,8 @@ public final class RepairCommand implements Callable<Integer> {
     @Mixin
     private OfflineOptions offline = new OfflineOptions();
 
-    @Option(names = "--dry-run", description = "Only tell what would be done.")
-    private boolean isTrial;
+    @Option(names = "--dry-run", description = "Report what would be done without changing anything.")
+    private boolean isDryRun;
 
     public RepairCommand(CliContext environment) {
         this.environment = environment;
@@ -58,8 +59,8 @@ public final class RepairCommand implements Callable<Integer> {
 
     private Repair repair() {
         try {
-            offline.open().close(); // what can't be looked at is refused as by the other commands
-            return OfflineDirectory.repair(offline.directory, isTrial);
+            offline.open().close(); // rejects an unreadable directory as the other commands do
+            return OfflineDirectory.repair(offline.directory, isDryRun);
         } catch (StorageException e) {
             throw new CommandException(
                     ExitCode.FAILED,
@@ -72,15 +73,15 @@ public final class RepairCommand implements Callable<Integer> {
 
     private void print(Repair repair, PrintStream out) {
         String would = repair.copy() == null ? "would be " : "";
-        repair.cuts().forEach(cut -> out.println(would + "cut off: " + OfflineOptions.text(cut)));
+        repair.cuts().forEach(cut -> out.println(would + "truncated: " + OfflineOptions.text(cut)));
         repair.deletes().forEach(path -> out.println(would + "deleted: " + path));
         if (!repair.isNeeded()) {
-            out.println("nothing is to be repaired");
+            out.println("no repair is needed");
         }
-        out.println("the member goes on after entry " + repair.lastIndex() + ", with entries up to "
+        out.println("the log ends at entry " + repair.lastIndex() + ", with entries up to "
                 + repair.commitIndex() + " known to be committed");
         if (repair.copy() != null) {
-            out.println("everything as it was before is in " + repair.copy());
+            out.println("the original directory was copied to " + repair.copy());
         }
     }
 

@@ -23,15 +23,17 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "verify",
         description = {
-            "Reads every byte of a member's data: identity, term and vote, each record of the log, each snapshot; and tells what"
-                    + " is damaged, and whether the member would start. Changes nothing; works on a disk that is read-only.",
-            "With --json: one object with ok, files (file, holds, bytes, and findings: weight, which is note, damage or"
-                    + " unknown_format, file, offset, index, what) and start (succeeds, refusal, lastIndex, commitIndex)."
+            "Checks all of a stopped member's data: identity, term and vote, log records and snapshots."
+                    + " Reports any corruption and whether the member would start. Changes nothing, and works on"
+                    + " a read-only disk.",
+            "With --json: one object with ok, files (file, holds, bytes, findings) and start (succeeds,"
+                    + " refusal, lastIndex, commitIndex). A finding has weight (note, damage or unknown_format),"
+                    + " file, offset, index and what."
         },
         exitCodeList = {
-            " 0:all is well; what a crash has left, and the next start deals with, is no damage",
-            " 1:something is damaged, or the member would not start",
-            " 2:wrong options or arguments; a member runs there; or it can't be read, or only by a newer version"
+            " 0:no corruption; crash leftovers that the next start cleans up do not count",
+            " 1:data is corrupt, or the member would not start",
+            " 2:invalid options or arguments, or the directory is in use, unreadable or in a newer format"
         })
 public final class VerifyCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -82,9 +84,9 @@ public final class VerifyCommand implements Callable<Integer> {
         TrialStart start = verification.start();
         out.println(
                 start.succeeds()
-                        ? "a start goes on after entry " + start.lastIndex() + ", with entries up to "
+                        ? "the member would start: its log ends at entry " + start.lastIndex() + ", with entries up to "
                                 + start.commitIndex() + " known to be committed"
-                        : "a start is refused: " + start.refusal());
+                        : "the member would not start: " + start.refusal());
     }
 
     private static String state(SurveyedFile file) {

@@ -7,7 +7,7 @@ import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options of the commands that talk to a cluster without being a member of it. */
+/** Options of the commands that connect to a cluster as a client. */
 public final class ClientOptions {
     @Option(
             names = "--via",
@@ -15,7 +15,7 @@ public final class ClientOptions {
             split = ",",
             paramLabel = "HOST:PORT",
             description =
-                    "Members to talk to: one that works is enough, more (separated by commas) are for when it is gone.")
+                    "Comma-separated member addresses. One is enough; the others are used for failover.")
     private List<String> via = List.of();
 
     @Option(
@@ -23,7 +23,7 @@ public final class ClientOptions {
             paramLabel = "TIME",
             defaultValue = "10s",
             converter = DurationConverter.class,
-            description = "How long to look for a member that answers, such as 500ms, 10s or 1m. Default: 10s.")
+            description = "How long to try to reach a member, such as 500ms, 10s or 1m. Default: 10s.")
     private Duration timeout = Duration.ofSeconds(10);
 
     @Mixin

@@ -2,7 +2,7 @@ package dev.pando.cli.options;
 
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.cli.Main;
+import dev.pando.cli.support.CommonFlags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What all members of a cluster must agree on, as options. */
+/** Options that must be the same on all members of a cluster. */
 public final class ClusterOptions {
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -22,7 +22,7 @@ public final class ClusterOptions {
             paramLabel = "TIME",
             defaultValue = "1s",
             converter = DurationConverter.class,
-            description = "How long without a leader's word before an election: 50ms to 1m, the same on all members."
+            description = "Time without leader contact before an election: 50ms to 1m, the same on all members."
                     + " Default: 1s.")
     private Duration electionTimeout = Duration.ofSeconds(1);
 
@@ -31,10 +31,10 @@ public final class ClusterOptions {
             paramLabel = "SIZE",
             defaultValue = "1MiB",
             converter = SizeConverter.class,
-            description = "The largest entry: up to 64MiB, the same on all members. Default: 1MiB.")
+            description = "Maximum entry size: up to 64MiB, the same on all members. Default: 1MiB.")
     private int maxEntryBytes = 1 << 20;
 
-    /** The library's options with these; a value that it refuses is wrong usage. */
+    /** Returns these settings as {@link RaftOptions}. A value that the library rejects is a usage error. */
     public RaftOptions options() {
         try {
             return Raft.options().electionTimeout(electionTimeout).maxEntryBytes(maxEntryBytes);
@@ -47,12 +47,12 @@ public final class ClusterOptions {
         return maxEntryBytes;
     }
 
-    /** The same, for the command line of a member, which says as much as this command. */
+    /** Returns these settings, and {@code --verbose} if given, as arguments for a member process. */
     public List<String> asArguments() {
         List<String> arguments = new ArrayList<>(List.of(
                 "--election-timeout", electionTimeout.toMillis() + "ms", "--max-entry", String.valueOf(maxEntryBytes)));
-        if (command.commandLine().getParseResult().hasMatchedOption(Main.VERBOSE)) {
-            arguments.add(Main.VERBOSE);
+        if (command.commandLine().getParseResult().hasMatchedOption(CommonFlags.VERBOSE)) {
+            arguments.add(CommonFlags.VERBOSE);
         }
         return arguments;
     }

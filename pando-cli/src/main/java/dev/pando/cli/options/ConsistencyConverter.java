@@ -5,7 +5,7 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a level of consistency: {@code linearizable}, {@code lease} or {@code local}. */
+/** Parses a consistency level: {@code linearizable}, {@code lease} or {@code local}. */
 public final class ConsistencyConverter implements ITypeConverter<Consistency> {
     @Override
     public Consistency convert(String text) {
@@ -14,6 +14,6 @@ public final class ConsistencyConverter implements ITypeConverter<Consistency> {
                 return level;
             }
         }
-        throw new TypeConversionException("'" + text + "' is none of linearizable, lease and local");
+        throw new TypeConversionException("'" + text + "' is not one of linearizable, lease or local");
     }
 }

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads {@code 30} and {@code 2.5}: digits, and no sign or exponent. */
+/** Parses a decimal number without sign or exponent, such as {@code 30} or {@code 2.5}. */
 public final class DecimalConverter implements ITypeConverter<BigDecimal> {
     private static final Pattern FORM = Pattern.compile("\\d{1,9}(\\.\\d{1,9})?");
 

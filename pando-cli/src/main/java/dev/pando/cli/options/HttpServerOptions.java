@@ -19,34 +19,34 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options to serve a member over HTTP. */
+/** Options for serving a member over HTTP. */
 public final class HttpServerOptions {
     @Option(
             names = "--http",
             paramLabel = "[HOST]:PORT",
-            description = "Serve the member over HTTP there as well, for programs in any language, and with a page for"
-                    + " browsers. Without HOST it is loopback; any other address needs a token, or TLS, which HTTP speaks where"
-                    + " the member does.")
+            description = "Serve the HTTP API and web console at this address. HOST defaults to loopback; other"
+                    + " addresses require a token or TLS. Uses HTTPS if the member uses TLS.")
     private @Nullable String listen;
 
     @Option(
             names = "--http-token-file",
             paramLabel = "FILE",
             description =
-                    "The token that whoever asks over HTTP has to send: the first line of this file, 16 characters"
-                            + " or more. With TLS a client's certificate does as well.")
+                    "File whose first line is the bearer token for HTTP clients (16 characters or"
+                            + " more). With TLS, a client certificate is also accepted.")
     private @Nullable Path tokenFile;
 
     /**
-     * What was asked for; empty if nothing was. To be called before the member starts, so that a mistake is found first.
+     * Returns the HTTP options, or empty without {@code --http}. Call this before starting the member, so that usage
+     * errors are reported first.
      *
-     * @param map that the member has; null if it has none
-     * @param tls by which the member itself speaks; null if it has none
+     * @param map the member's map, or null if it has none
+     * @param tls the member's TLS options, or null without TLS
      */
     public Optional<HttpOptions> options(@Nullable ServedMap map, @Nullable TlsOptions tls) {
         if (listen == null) {
             if (tokenFile != null) {
-                throw new CommandException(ExitCode.USAGE, "--http-token-file is for a member with --http");
+                throw new CommandException(ExitCode.USAGE, "--http-token-file requires --http");
             }
             return Optional.empty();
         }
@@ -66,14 +66,14 @@ public final class HttpServerOptions {
             HttpServer.options().token(token);
             return token;
         } catch (IOException e) {
-            throw new CommandException(ExitCode.USAGE, "the token can't be read from " + file + ": " + e, e);
+            throw new CommandException(ExitCode.USAGE, "cannot read the token from " + file + ": " + e, e);
         } catch (IllegalArgumentException e) {
             throw new CommandException(
-                    ExitCode.USAGE, "the first line of " + file + " is no token: " + e.getMessage(), e);
+                    ExitCode.USAGE, "the first line of " + file + " is not a valid token: " + e.getMessage(), e);
         }
     }
 
-    /** With what the member measures under {@code /metrics}. Closes the member where that can't be. */
+    /** Starts the HTTP server with the member's metrics at {@code /metrics}. Closes the member if that fails. */
     public HttpServer serve(Member member, HttpOptions options) {
         PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new PandoMetrics(member).bindTo(metrics);

@@ -24,28 +24,28 @@ public final class MemberOptions {
             required = true,
             paramLabel = "[HOST]:PORT",
             description =
-                    "The address to listen on; without HOST it is loopback (with --tls-cert or --insecure: every interface)."
-                            + " Port 0 takes a free one.")
+                    "The address to listen on. HOST defaults to loopback, or to all interfaces with"
+                            + " --tls-cert or --insecure. Port 0 picks a free port.")
     private String listen = "";
 
     @Option(
             names = "--data",
             required = true,
             paramLabel = "DIR",
-            description = "The member's own directory for its data; start and join make it if it does not exist.")
+            description = "The member's data directory; start and join create it if needed.")
     private Path data = Path.of("");
 
     @Option(
             names = "--advertise",
             paramLabel = "HOST:PORT",
-            description = "Where the other members reach this one. Default: the address that it listens on.")
+            description = "The address at which other members reach this one. Default: the listen address.")
     private @Nullable String advertise;
 
     @Option(
             names = "--insecure",
             description =
-                    "Allow addresses other than loopback although there is no TLS: whoever reaches the port can do"
-                            + " anything.")
+                    "Allow non-loopback addresses without TLS. Anyone who can reach the port has full"
+                            + " access.")
     private boolean insecure;
 
     @Mixin
@@ -55,31 +55,31 @@ public final class MemberOptions {
             names = "--priority",
             paramLabel = "N",
             defaultValue = "0",
-            description = "How much it is preferred as a leader, 0 to 100. Default: 0.")
+            description = "Leader priority, 0 to 100; higher is preferred. Default: 0.")
     private int priority;
 
     @Option(
             names = "--max-protocol-level",
             paramLabel = "N",
             description =
-                    "Hold the cluster's protocol level back to N, so that its members can go back to an older version; said"
-                            + " to one member, before the last is upgraded, it holds for all. Default: it rises when all"
-                            + " members know the next one.")
+                    "Cap the cluster's protocol level at N so that members can be downgraded. Setting"
+                            + " it on one member before the last is upgraded is enough. Default: the level rises"
+                            + " once all members support the next.")
     private @Nullable Integer maxProtocolLevel;
 
     @Option(
             names = "--remove-silent-after",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "While it leads, remove members that it has not heard of for so long. Default: never.")
+            description = "While leader, remove members that have been unresponsive for this long. Default: never.")
     private @Nullable Duration removeSilentAfter;
 
     @Option(
             names = "--map",
             paramLabel = "NAME",
             description =
-                    "Give the cluster's log to a ready map of this name, for programs that use it. All members have"
-                            + " the same, from the first start on; there is no `pando append` then.")
+                    "Run a replicated map with this name on the log. Must be the same on all members"
+                            + " from their first start. Rules out `pando append`.")
     private @Nullable String map;
 
     @Option(
@@ -87,8 +87,8 @@ public final class MemberOptions {
             paramLabel = "SIZE",
             converter = SizeConverter.class,
             description =
-                    "Take a snapshot of the map, and drop the log before it, when the log has grown by so much and by"
-                            + " the size of the snapshot. Default: 64MiB.")
+                    "Snapshot the map and compact the log once the log has grown by at least this size"
+                            + " and at least the snapshot's size. Default: 64MiB.")
     private @Nullable Integer compactAfter;
 
     @Option(
@@ -96,8 +96,8 @@ public final class MemberOptions {
             paramLabel = "SIZE",
             converter = SizeConverter.class,
             description =
-                    "The size of the log's files, 8KiB to 1GiB: so much more than --compact-after is kept. Default:"
-                            + " 32MiB.")
+                    "Log segment size, 8KiB to 1GiB. The log can exceed --compact-after by this much."
+                            + " Default: 32MiB.")
     private @Nullable Integer segment;
 
     @Option(
@@ -105,8 +105,8 @@ public final class MemberOptions {
             paramLabel = "SIZE",
             converter = SizeConverter.class,
             description =
-                    "Bytes a second at which this member gives its snapshot to members that need it, all together,"
-                            + " 256KiB or more. Default: no limit.")
+                    "Total bytes per second for sending snapshots to other members, at least 256KiB."
+                            + " Default: no limit.")
     private @Nullable Integer snapshotRate;
 
     @Option(
@@ -114,19 +114,19 @@ public final class MemberOptions {
             paramLabel = "SIZE",
             converter = SizeConverter.class,
             description =
-                    "Bytes a second at which this member reads what it has stored, over and over, to find damage and"
-                            + " mend it. 0 for never. Default: 1MiB.")
+                    "Bytes per second for the background scan that finds and repairs corruption; 0"
+                            + " disables it. Default: 1MiB.")
     private @Nullable Integer scrubRate;
 
-    @Option(names = "--json", description = "Print the line that says that the member runs as a JSON object.")
+    @Option(names = "--json", description = "Print the startup and shutdown lines as JSON objects.")
     private boolean json;
 
     @Option(
             names = "--exit-with-stdin",
             hidden = true,
             description =
-                    "Close the member when standard input ends: with whoever holds its other end. Each line there is"
-                            + " answered by what the process has used so far.")
+                    "Shut down when standard input closes, so that the member exits with its parent."
+                            + " Each input line prints the process's resource usage.")
     private boolean exitWithStdin;
 
     @Mixin
@@ -135,14 +135,14 @@ public final class MemberOptions {
     @Mixin
     private HttpServerOptions http = new HttpServerOptions();
 
-    /** Null until the options were made, and where there is no map. */
+    /** Set by {@link #raftOptions}; null before that call, and without {@code --map}. */
     private @Nullable ServedMap served;
 
     public String listen() {
         return listen;
     }
 
-    /** Null for connections without. */
+    /** Returns the TLS options, or null without TLS. */
     public @Nullable TlsOptions tls() {
         return tls.options();
     }
@@ -163,12 +163,12 @@ public final class MemberOptions {
         return http;
     }
 
-    /** The map of {@link #raftOptions}. */
+    /** Returns the map that {@link #raftOptions} registered, or null if there is none. */
     public @Nullable ServedMap served() {
         return served;
     }
 
-    /** A value that the library refuses is wrong usage. */
+    /** Builds the member's options. A value that the library rejects is a usage error. */
     public RaftOptions raftOptions() {
         RaftOptions options = tuning.options().dataDir(data);
         if (advertise != null) {
@@ -180,17 +180,17 @@ public final class MemberOptions {
         if (compactAfter != null && map == null) {
             throw new CommandLine.ParameterException(
                     command.commandLine(),
-                    "--compact-after is for a member with a --map: others compact their log themselves");
+                    "--compact-after requires --map; without a map, the application compacts the log");
         }
         try {
-            RaftOptions held = maxProtocolLevel == null ? options : options.maxProtocolLevel(maxProtocolLevel);
-            return withStore(guarded(held).priority(priority));
+            RaftOptions capped = maxProtocolLevel == null ? options : options.maxProtocolLevel(maxProtocolLevel);
+            return withStore(withSecurity(capped).priority(priority));
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(command.commandLine(), String.valueOf(e.getMessage()), e);
         }
     }
 
-    private RaftOptions guarded(RaftOptions given) {
+    private RaftOptions withSecurity(RaftOptions given) {
         RaftOptions options = insecure ? given.insecure() : given;
         TlsOptions files = tls.options();
         return files == null ? options : options.tls(files);

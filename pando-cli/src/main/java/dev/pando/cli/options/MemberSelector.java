@@ -15,43 +15,43 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member that a person named, by its id, by the first digits of that, or by its address.
+ * A member that the user identified by id, id prefix or address.
  *
- * @param id its identity
- * @param address where it is reached; null for an id, given in full, that nobody has
+ * @param id the member's id
+ * @param address the member's address, or null if a full id was given that is not in the cluster
  */
 public record MemberSelector(MemberId id, @Nullable String address) {
     public static final String LABEL = "ID";
 
     public static final String DESCRIPTION =
-            "by its id, by the first 4 or more digits of that where no other begins with them, or by its address.";
+            "its id, a unique id prefix of 4 or more digits, or its address.";
 
     private static final Pattern DIGITS = Pattern.compile("[0-9a-f]{4,32}");
     private static final int ALL_DIGITS = 32;
 
-    /** How people write the host of an address on this machine. */
+    /** Host names that are all treated as the loopback address. */
     private static final Set<String> LOOPBACK = Set.of("", "localhost", "127.0.0.1", "::1");
 
     /**
-     * Finds it among those that there are.
+     * Resolves a name against the cluster's current members.
      *
-     * @throws CommandException if nobody is called that, or more than one
+     * @throws CommandException if no member matches, or more than one does
      */
     public static MemberSelector find(String name, Members members) {
         List<MemberStatus> found =
-                members.status().members().stream().filter(isCalled(name)).toList();
+                members.status().members().stream().filter(matching(name)).toList();
         if (found.size() == 1) {
             return new MemberSelector(found.get(0).id(), found.get(0).address());
         }
         if (found.isEmpty() && name.length() == ALL_DIGITS) {
             return new MemberSelector(MemberId.parse(name.toLowerCase(Locale.ROOT)), null);
         }
-        String trouble = found.isEmpty() ? "no member is called '" : "more than one member is called '";
+        String problem = found.isEmpty() ? "no member matches '" : "more than one member matches '";
         throw new CommandException(
-                ExitCode.USAGE, trouble + name + "'; nothing was done. The cluster has " + list(members) + ".");
+                ExitCode.USAGE, problem + name + "'; nothing was changed. The cluster has " + list(members) + ".");
     }
 
-    private static Predicate<MemberStatus> isCalled(String name) {
+    private static Predicate<MemberStatus> matching(String name) {
         if (name.indexOf(':') >= 0) {
             Address address = Address.parse(name);
             return member -> isSame(Address.parse(member.address()), address);
@@ -60,7 +60,7 @@ public record MemberSelector(MemberId id, @Nullable String address) {
         if (!DIGITS.matcher(digits).matches()) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "'" + name + "' names no member; name it " + DESCRIPTION + " `pando members` lists what there is.");
+                    "'" + name + "' does not identify a member; give " + DESCRIPTION + " `pando members` lists the members.");
         }
         return member -> member.id().toString().startsWith(digits);
     }

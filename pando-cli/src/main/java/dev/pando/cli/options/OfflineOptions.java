@@ -14,15 +14,15 @@ import java.nio.file.Path;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What the commands have in common that look after a member which does not run. */
+/** Options and helpers of the commands that work on a stopped member's data directory. */
 public final class OfflineOptions {
-    @Parameters(paramLabel = "DIR", description = "The member's data directory. The member must not run.")
+    @Parameters(paramLabel = "DIR", description = "The data directory of a stopped member.")
     public Path directory = Path.of("");
 
     @Option(names = "--json", description = "Print JSON.")
     public boolean json;
 
-    /** @throws CommandException with exit code 2 if it can't be looked at */
+    /** @throws CommandException with exit code 2 if the directory is in use or unreadable */
     public OfflineDirectory open() {
         try {
             return OfflineDirectory.open(directory);
@@ -35,16 +35,16 @@ public final class OfflineOptions {
         if (error instanceof DataDirectoryInUseException) {
             return new CommandException(
                     ExitCode.USAGE,
-                    "A member runs in " + directory + ": stop it first, or look at a copy of the directory.",
+                    "A running member is using " + directory + ": stop it first, or use a copy of the directory.",
                     error);
         }
         String message = error instanceof StorageException
                 ? String.valueOf(error.getMessage())
-                : directory + " can't be read: " + ErrorReport.of(error).message();
+                : directory + " cannot be read: " + ErrorReport.of(error).message();
         return new CommandException(ExitCode.USAGE, message, error);
     }
 
-    /** Where a finding is, and what it is, for people. */
+    /** Formats a finding's location and description as text. */
     public static String text(Finding finding) {
         return finding.file() + " at offset " + finding.offset()
                 + (finding.index() > 0 ? " (entry " + finding.index() + ")" : "") + ": " + finding.what();

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a number of bytes: {@code 65536}, {@code 64KiB}, {@code 4MiB}; {@code 64k} and {@code 4m} say the same. */
+/** Parses a size in bytes: {@code 65536}, {@code 64KiB} (or {@code 64k}), {@code 4MiB} (or {@code 4m}). */
 public final class SizeConverter implements ITypeConverter<Integer> {
     private static final Pattern FORM = Pattern.compile("(\\d{1,10})(|k|kib|m|mib)");
 
@@ -19,7 +19,7 @@ public final class SizeConverter implements ITypeConverter<Integer> {
         int shift = matcher.group(2).isEmpty() ? 0 : matcher.group(2).startsWith("k") ? 10 : 20;
         long bytes = Long.parseLong(matcher.group(1)) << shift;
         if (bytes > Integer.MAX_VALUE) {
-            throw new TypeConversionException("'" + text + "' is 2GiB or more, which is too large");
+            throw new TypeConversionException("'" + text + "' is too large; the size must be below 2GiB");
         }
         return (int) bytes;
     }

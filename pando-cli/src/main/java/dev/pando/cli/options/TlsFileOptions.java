@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Options of all commands that open a port or connect to one: who they are, and whom they trust. */
+/** TLS options of all commands that listen or connect: their own certificate and the trusted CAs. */
 public final class TlsFileOptions {
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -19,36 +19,36 @@ public final class TlsFileOptions {
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
-            description = "Speak TLS: the certificate to show, as PEM, and those between it and its authority.")
+            description = "Enable TLS with this PEM certificate, followed by any intermediate certificates.")
     private @Nullable Path certificate;
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
-            description = "The key that belongs to it, as PEM, not encrypted.")
+            description = "The certificate's private key, as unencrypted PEM.")
     private @Nullable Path key;
 
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
             description =
-                    "Certificates of the authorities to trust, as PEM. All three are read again when they change.")
+                    "Trusted CA certificates, as PEM. All three files are reloaded when they change.")
     private @Nullable Path authorities;
 
     @Option(
             names = "--tls-name",
             paramLabel = "NAME",
-            description = "What members' certificates are for. Default: the host that is connected to.")
+            description = "The name expected in members' certificates. Default: the host being connected to.")
     private @Nullable String expectedName;
 
     @Option(
             names = "--tls-member",
             paramLabel = "NAME",
-            description = "The alternative name by which members' certificates are told from clients', as URI:NAME or"
-                    + " DNS:NAME, the same everywhere. Default: " + TlsOptions.MEMBER + ".")
+            description = "The subject alternative name (URI:NAME or DNS:NAME) that distinguishes member certificates"
+                    + " from client certificates; the same everywhere. Default: " + TlsOptions.MEMBER + ".")
     private @Nullable String memberMark;
 
-    /** Null where nothing was said of TLS; half of it is wrong usage. */
+    /** Returns the TLS options, or null if no TLS flag was given. An incomplete set of flags is a usage error. */
     public @Nullable TlsOptions options() {
         if (certificate == null || key == null || authorities == null) {
             if (certificate != null
@@ -56,7 +56,7 @@ public final class TlsFileOptions {
                     || authorities != null
                     || expectedName != null
                     || memberMark != null) {
-                throw misused("--tls-cert, --tls-key and --tls-ca belong together; give all three", null);
+                throw usageError("--tls-cert, --tls-key and --tls-ca must be given together", null);
             }
             return null;
         }
@@ -67,15 +67,15 @@ public final class TlsFileOptions {
             }
             return memberMark == null ? options : options.memberMark(memberMark);
         } catch (IllegalArgumentException e) {
-            throw misused(String.valueOf(e.getMessage()), e);
+            throw usageError(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private CommandLine.ParameterException misused(String message, @Nullable Throwable cause) {
+    private CommandLine.ParameterException usageError(String message, @Nullable Throwable cause) {
         return new CommandLine.ParameterException(command.commandLine(), message, cause);
     }
 
-    /** The same for the command line of another process. */
+    /** Converts TLS options to command-line arguments for another process. */
     public static List<String> asArguments(@Nullable TlsOptions options) {
         if (options == null) {
             return List.of();

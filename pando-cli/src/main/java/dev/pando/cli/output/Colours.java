@@ -2,12 +2,12 @@ package dev.pando.cli.output;
 
 import java.util.regex.Pattern;
 
-/** Colours of words on standard output: only where a person sees them, and wants them. */
+/** Colours text on standard output, if that is a terminal and the user has not disabled colours. */
 public enum Colours {
     ON,
     OFF;
 
-    /** Set by the {@code pando} script: standard output is a terminal that has colours, and {@code NO_COLOR} is not set. */
+    /** Set by the {@code pando} script if standard output is a colour terminal and {@code NO_COLOR} is not set. */
     private static final String PROPERTY = "pando.colour";
 
     private static final Pattern CODES = Pattern.compile("\u001b\\[[0-9;]*m");
@@ -17,12 +17,12 @@ public enum Colours {
     private static final String RED = "31";
     private static final String BOLD = "1";
 
-    /** Those of this process. */
+    /** Returns the setting for this process. */
     static Colours ofThisProcess() {
         return Boolean.getBoolean(PROPERTY) ? ON : OFF;
     }
 
-    /** How a member is doing, as {@link dev.pando.Status.MemberStatus#state} says it, perhaps with more behind it. */
+    /** Colours a {@link dev.pando.Status.MemberStatus#state}, which may be followed by more text. */
     String state(String state) {
         return switch (state.replaceAll(" .*", "")) {
             case "ok" -> in(GREEN, state);
@@ -32,17 +32,17 @@ public enum Colours {
         };
     }
 
-    /** What a member is, as {@link dev.pando.Status.MemberStatus#role} says it: whoever leads stands out. */
+    /** Highlights a {@link dev.pando.Status.MemberStatus#role} if it is the leader. */
     String role(String role) {
         return role.equals("leader") ? in(BOLD, role) : role;
     }
 
-    /** Something that somebody has to see to. */
+    /** Highlights a problem that needs the operator's attention. */
     String trouble(String text) {
         return in(RED, text);
     }
 
-    /** How many columns a text takes. */
+    /** Returns the width of a text in columns, ignoring colour codes. */
     static int width(String text) {
         return CODES.matcher(text).replaceAll("").length();
     }

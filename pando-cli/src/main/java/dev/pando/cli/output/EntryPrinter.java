@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
 
-/** How {@code tail} shows an entry. */
+/** Prints entries for {@code pando tail}. */
 public interface EntryPrinter {
     void print(Entry entry);
 
-    /** The payload as it is, and a newline; nothing for entries that nobody appended. */
+    /** Prints each application entry's raw payload and a newline, and skips internal entries. */
     static EntryPrinter plain(PrintStream out) {
         return entry -> {
             if (entry.kind() == Entry.Kind.DATA) {
@@ -24,7 +24,7 @@ public interface EntryPrinter {
         };
     }
 
-    /** An object on a line. */
+    /** Prints each entry as one line of JSON. */
     static EntryPrinter json(PrintStream out) {
         return entry -> {
             byte[] line = Json.line(toJson(entry)).getBytes(StandardCharsets.UTF_8);
@@ -42,10 +42,10 @@ public interface EntryPrinter {
         return node;
     }
 
-    /** As {@code payload} where it is text, and as {@code payloadBase64} where it isn't UTF-8. */
+    /** Adds the payload as {@code payload} if it is valid UTF-8, and as {@code payloadBase64} otherwise. */
     static void putPayload(ObjectNode node, byte[] payload) {
         try {
-            // A new decoder refuses malformed input, where new String(...) would replace it.
+            // A new decoder rejects malformed input, whereas new String(...) would replace it.
             node.put(
                     "payload",
                     StandardCharsets.UTF_8

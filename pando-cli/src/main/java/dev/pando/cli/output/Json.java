@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 
-/** JSON objects, one a line. */
+/** Helpers for writing and parsing single-line JSON. */
 public final class Json {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -17,7 +17,7 @@ public final class Json {
         return MAPPER.createObjectNode();
     }
 
-    /** A record of numbers, in which -1 stands for what is not known: here that is null. */
+    /** Converts a record of numbers to JSON, replacing -1 (unknown) with null. */
     static JsonNode known(Record numbers) {
         return withoutUnknown(MAPPER.valueToTree(numbers));
     }
@@ -33,7 +33,7 @@ public final class Json {
         return node;
     }
 
-    /** Without line breaks. */
+    /** Serializes a node without line breaks. */
     public static String line(JsonNode node) {
         try {
             return MAPPER.writeValueAsString(node);

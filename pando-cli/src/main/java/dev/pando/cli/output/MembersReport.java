@@ -8,7 +8,7 @@ import dev.pando.Status.MemberStatus;
 import dev.pando.core.membership.MemberId;
 import java.util.List;
 
-/** Who belongs to a cluster, for people and for programs. */
+/** Renders a cluster's member list as text or JSON. */
 public final class MembersReport {
     private MembersReport() {}
 
@@ -23,7 +23,7 @@ public final class MembersReport {
         return node;
     }
 
-    /** Adds who belongs to it, and how each is doing. */
+    /** Adds the {@code members} array, with each member's role and state. */
     public static void members(ObjectNode node, Members members) {
         ArrayNode array = node.putArray("members");
         for (MemberStatus member : members.status().members()) {
@@ -51,10 +51,10 @@ public final class MembersReport {
         return leader(status) + System.lineSeparator() + System.lineSeparator() + table;
     }
 
-    /** Who leads, and in which term. */
+    /** Describes the current leader and term. */
     public static String leader(Status status) {
         return status.leader()
-                .map(id -> StatusReport.named(status, id) + " leads in term " + status.term())
-                .orElse("nobody is known to lead in term " + status.term());
+                .map(id -> StatusReport.named(status, id) + " is the leader in term " + status.term())
+                .orElse("no leader is known in term " + status.term());
     }
 }

@@ -8,10 +8,10 @@ import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 import org.jspecify.annotations.Nullable;
 
-/** A progress bar on a terminal; nothing elsewhere. May be stepped by any thread. */
+/** A progress bar that is shown only on a terminal. Any thread may advance it. */
 public final class Progress implements AutoCloseable {
     private static final int UPDATE_MS = 200;
-    /** Fits the narrowest terminal in use. Asking for the real width would cost more than the bar is worth. */
+    /** Fits an 80-column terminal. Querying the real width is too expensive for a progress bar. */
     private static final int WIDTH = 78;
 
     private final @Nullable ProgressBar bar;
@@ -24,11 +24,11 @@ public final class Progress implements AutoCloseable {
     }
 
     /**
-     * Begins to show how far something is.
+     * Starts a progress bar that shows the speed and the remaining time.
      *
-     * @param total of what is counted; -1 where it is not known
-     * @param unit what is counted, as it stands behind the numbers
-     * @param unitSize how many make one of that unit
+     * @param total the total count, or -1 if unknown
+     * @param unit the label printed after the numbers
+     * @param unitSize the count that makes one unit
      */
     public static Progress of(CliContext environment, String task, long total, String unit, long unitSize) {
         if (!environment.terminal()) {
@@ -41,7 +41,7 @@ public final class Progress implements AutoCloseable {
         return new Progress(bar, environment.err());
     }
 
-    /** As above, with a {@link #note} of the caller's in place of the speed and of how long it still takes. */
+    /** Starts a progress bar that shows a {@link #note} instead of the speed and the remaining time. */
     public static Progress withNote(CliContext environment, String task, long total, String unit) {
         if (!environment.terminal()) {
             return new Progress(null, environment.err());
@@ -51,7 +51,7 @@ public final class Progress implements AutoCloseable {
         return new Progress(bar, environment.err());
     }
 
-    /** Shows nothing, whoever watches. */
+    /** Returns a progress bar that is never shown. */
     public static Progress none(CliContext environment) {
         return new Progress(null, environment.err());
     }
@@ -66,26 +66,26 @@ public final class Progress implements AutoCloseable {
                         line -> environment.err().print("\r" + padded(line)), WIDTH));
     }
 
-    /** Writes a line while a bar may be shown: where that stands, which is drawn again below. */
+    /** Prints a line over the progress bar, if one is shown. The bar is redrawn below it. */
     public static void println(CliContext environment, String line) {
         environment.err().println(environment.terminal() ? "\r" + padded(line) : line);
     }
 
-    /** Makes room for lines on standard output, which may be the same terminal; the bar is drawn again below. */
+    /** Erases the bar before writing to standard output, which may be the same terminal. The bar is redrawn below. */
     public static void clear(CliContext environment) {
         if (environment.terminal()) {
             environment.err().print("\r" + padded("") + "\r");
         }
     }
 
-    /** Says something beside the bar, until the next. */
+    /** Shows a message next to the bar, replacing the previous one. */
     public void note(String text) {
         if (bar != null) {
             bar.setExtraMessage(text);
         }
     }
 
-    /** How much there is in all, where that grows. */
+    /** Updates the total, for tasks whose total grows. */
     public void total(long total) {
         if (bar != null) {
             bar.maxHint(total);
@@ -104,7 +104,7 @@ public final class Progress implements AutoCloseable {
         }
     }
 
-    /** Leaves the bar as it stands and goes to the next line. Idempotent. */
+    /** Stops updating the bar and moves to the next line. Idempotent. */
     public void end() {
         if (bar != null && !ended) {
             ended = true;

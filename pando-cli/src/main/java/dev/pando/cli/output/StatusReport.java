@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A status, for people and for programs. */
+/** Renders a cluster status as text or JSON. */
 public final class StatusReport {
     private static final String UNKNOWN = "-";
 
@@ -64,7 +64,7 @@ public final class StatusReport {
         return node;
     }
 
-    /** The library says -1 for what it does not know; as a number that would be mistaken for one. */
+    /** Writes null for the library's -1 (unknown), which consumers would mistake for a value. */
     static void putKnown(ObjectNode node, String key, long value) {
         if (value < 0) {
             node.putNull(key);
@@ -73,7 +73,7 @@ public final class StatusReport {
         }
     }
 
-    /** @param before what was said a moment ago, so that rates can be told; null if nothing was */
+    /** @param before the previous status, used to compute rates; null if there is none */
     public static String text(Status status, @Nullable Status before) {
         Colours colours = Colours.ofThisProcess();
         TextTable table =
@@ -96,7 +96,7 @@ public final class StatusReport {
                 + VitalsReport.text(status, before);
     }
 
-    /** Of a learner, too, how far it is. */
+    /** Returns the member's state, with a percentage if it is a learner or is catching up. */
     private static String state(MemberStatus member) {
         boolean isBehind = member.state().equals("catching-up") || member.role().equals("learner");
         return isBehind && member.percent() >= 0 ? member.state() + " " + member.percent() + "%" : member.state();
@@ -110,17 +110,17 @@ public final class StatusReport {
         lines.add("committed   " + status.commitIndex() + " of " + status.lastIndex());
         lines.add("can commit  "
                 + (status.canCommit() ? "yes" : Colours.ofThisProcess().trouble("no. " + status.obstacle())));
-        lines.add("may lose    " + mayLose(status.spareVoters()));
+        lines.add("can lose    " + failureTolerance(status.spareVoters()));
         lines.add("protocol    level " + protocolLevel(status));
         status.machines()
                 .ifPresent(
-                        machines -> lines.add("machines    of " + status.self().brief() + ": carried out up to "
+                        machines -> lines.add("machines    of " + status.self().brief() + ": applied up to "
                                 + machines.appliedIndex()
                                 + (machines.haltedIndex() == 0 ? "" : "; halted. " + machines.trouble())));
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }
 
-    /** The protocol level, and who keeps it from rising. */
+    /** Describes the protocol level, and lists the members that prevent it from rising. */
     private static String protocolLevel(Status status) {
         int next = status.nextProtocolLevel();
         if (next == status.protocolLevel()) {
@@ -130,13 +130,13 @@ public final class StatusReport {
                 .filter(member -> member.protocolLevel() < next)
                 .map(member -> named(status, member.id()))
                 .toList();
-        return status.protocolLevel() + "; " + next + " once all members know it"
-                + (behind.isEmpty() ? "" : ": not yet " + String.join(", ", behind));
+        return status.protocolLevel() + "; " + next + " once all members support it"
+                + (behind.isEmpty() ? "" : ": waiting for " + String.join(", ", behind));
     }
 
-    private static String mayLose(int voters) {
+    private static String failureTolerance(int voters) {
         if (voters == 0) {
-            return "no voter: all that answer are needed";
+            return "no voter: the quorum needs every responding voter";
         }
         return voters == 1 ? "any 1 voter" : "any " + voters + " voters";
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Columns as wide as their widest cell, two spaces between them. */
+/** A text table. Each column is as wide as its widest cell, and columns are two spaces apart. */
 public final class TextTable {
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -12,10 +12,10 @@ public final class TextTable {
         rows.add(List.copyOf(header));
     }
 
-    /** @param cells as many as the header has */
+    /** @param cells one for each column of the header */
     public void row(List<String> cells) {
         if (cells.size() != rows.get(0).size()) {
-            throw new IllegalArgumentException("A row has " + rows.get(0).size() + " cells, not " + cells.size() + ".");
+            throw new IllegalArgumentException("Expected " + rows.get(0).size() + " cells in the row, but got " + cells.size() + ".");
         }
         rows.add(List.copyOf(cells));
     }
@@ -34,7 +34,7 @@ public final class TextTable {
         return text.toString();
     }
 
-    /** A number as people read it. */
+    /** Formats a number with thousands separators. */
     public static String number(long value) {
         return String.format(Locale.ROOT, "%,d", value);
     }

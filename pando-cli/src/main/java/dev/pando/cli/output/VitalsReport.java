@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a member measures of itself, and what has happened of late, for people: no line is longer than a terminal is wide. */
+/** Renders a member's metrics and recent events as text that fits an 80-column terminal. */
 final class VitalsReport {
     private static final int WIDTH = 79;
     private static final int LATEST_EVENTS = 8;
@@ -16,11 +16,11 @@ final class VitalsReport {
 
     private VitalsReport() {}
 
-    /** @param before what the same member has said a moment ago; null if it has not */
+    /** @param before the same member's previous status, or null if there is none */
     static String text(Status status, @Nullable Status before) {
         Vitals now = status.vitals();
         List<String> lines = new ArrayList<>();
-        lines.add("measured    by " + status.self().brief() + ", which is up for " + duration(now.uptimeMs()));
+        lines.add("reported by " + status.self().brief() + ", uptime " + duration(now.uptimeMs()));
         lines.add("log         " + log(now.storage()));
         lines.add("appends     " + appends(now, before == null ? null : before.vitals()));
         lines.add("commit      " + latency(now.appends().commit()));
@@ -29,8 +29,8 @@ final class VitalsReport {
                 + bytes(now.network().sentBytes()) + " sent, "
                 + bytes(now.network().receivedBytes()) + " received");
         lines.add("waiting     " + known(now.waiting().appends()) + " appends; "
-                + known(now.waiting().uncommitted()) + " entries to be committed, "
-                + known(now.waiting().unapplied()) + " to be applied");
+                + known(now.waiting().uncommitted()) + " uncommitted entries, "
+                + known(now.waiting().unapplied()) + " unapplied");
         events(status, lines);
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }
@@ -39,7 +39,7 @@ final class VitalsReport {
         String snapshot = storage.snapshotIndex() <= 0
                 ? "no snapshot"
                 : "snapshot up to " + known(storage.snapshotIndex()) + ", " + bytes(storage.snapshotBytes());
-        return bytes(storage.logBytes()) + " from entry " + known(storage.firstIndex()) + " on; " + snapshot;
+        return bytes(storage.logBytes()) + " from entry " + known(storage.firstIndex()) + "; " + snapshot;
     }
 
     private static String appends(Vitals now, @Nullable Vitals before) {
@@ -50,18 +50,18 @@ final class VitalsReport {
         }
         long count = now.appends().count() - before.appends().count();
         long bytes = now.appends().bytes() - before.appends().bytes();
-        return sofar + "; " + known(count * 1_000 / passedMs) + " a second, " + bytes(bytes * 1_000 / passedMs);
+        return sofar + "; " + known(count * 1_000 / passedMs) + " per second, " + bytes(bytes * 1_000 / passedMs);
     }
 
     private static String latency(Vitals.Latency latency) {
         if (latency.maxMicros() <= 0) {
-            return "none of late";
+            return "no recent samples";
         }
-        return "half within " + millis(latency.p50Micros()) + ", 99% within " + millis(latency.p99Micros())
-                + ", all within " + millis(latency.maxMicros());
+        return "p50 " + millis(latency.p50Micros()) + ", p99 " + millis(latency.p99Micros())
+                + ", max " + millis(latency.maxMicros());
     }
 
-    /** The latest, and below them nothing: a line that is too long is cut. */
+    /** Adds the most recent events at the end of the report, truncating long lines. */
     private static void events(Status status, List<String> lines) {
         List<MemberEvent> events = status.events();
         if (events.isEmpty()) {

@@ -20,10 +20,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "append",
         description = {
-            "Appends each line of a file as an entry, in order and each once, and prints the index of the last when all"
-                    + " are committed.",
-            "A line is taken as it is, without its newline; an empty line is an empty entry, and what follows the last"
-                    + " newline is a line. An empty file appends and prints nothing."
+            "Appends each line of a file as one entry, in order and exactly once. Prints the last index"
+                    + " once all lines are committed.",
+            "Lines are appended unchanged, without the newline. An empty line becomes an empty entry,"
+                    + " and the last line needs no newline. An empty file appends and prints nothing."
         })
 public final class AppendCommand implements Callable<Integer> {
     private static final String STANDARD_INPUT = "-";
@@ -37,7 +37,7 @@ public final class AppendCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "FILE",
             defaultValue = STANDARD_INPUT,
-            description = "The file; - or nothing is standard input.")
+            description = "The input file. Default, or -: standard input.")
     private String file = STANDARD_INPUT;
 
     public AppendCommand(CliContext environment) {

@@ -28,9 +28,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = {
-            "Writes the log of a running cluster to a file, up to an index before which is all that was acknowledged when the"
-                    + " backup began. `pando start --restore FILE` makes a new cluster of it.",
-            "FILE is there once all of it is on disk; before, it is called FILE.part.",
+            "Backs up a running cluster's log to a file, including every entry acknowledged before the"
+                    + " backup began. `pando start --restore FILE` creates a new cluster from it.",
+            "Writes to FILE.part, and renames it to FILE once it is complete and on disk.",
             "With --json: one object with file, cluster, lastIndex, lastTerm and bytes."
         })
 public final class BackupCommand implements Callable<Integer> {
@@ -39,7 +39,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client = new ClientOptions();
 
-    @Parameters(paramLabel = "FILE", description = "Where the backup goes; must not be there yet.")
+    @Parameters(paramLabel = "FILE", description = "The backup file; must not exist yet.")
     private Path file = Path.of("");
 
     @Option(names = "--json", description = "Print one JSON object.")
@@ -53,7 +53,7 @@ public final class BackupCommand implements Callable<Integer> {
     public Integer call() {
         if (Files.exists(file)) {
             throw new CommandException(
-                    file + " is there already: give the backup another name, or move that file away.");
+                    file + " already exists: choose another name, or move that file.");
         }
         try (PandoClient connected = client.connect(environment.library())) {
             print(write(connected));
@@ -84,7 +84,7 @@ public final class BackupCommand implements Callable<Integer> {
         Path folder = file.toAbsolutePath().getParent();
         if (folder != null) {
             try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-                channel.force(true); // the name too
+                channel.force(true); // makes the rename durable
             }
         }
         return backup;
@@ -116,9 +116,9 @@ public final class BackupCommand implements Callable<Integer> {
             environment
                     .out()
                     .println(
-                            "entries 1 to " + backup.lastIndex() + " of cluster " + backup.cluster() + " are in " + file
+                            "entries 1 to " + backup.lastIndex() + " of cluster " + backup.cluster() + " were written to " + file
                                     + " (" + backup.bytes() + " bytes); `pando start --restore " + file
-                                    + "` makes a new cluster of them");
+                                    + "` creates a new cluster from this backup");
         }
     }
 }

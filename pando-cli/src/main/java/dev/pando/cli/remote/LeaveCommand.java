@@ -13,8 +13,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "leave",
-        description = "Has the member at the address leave its cluster, and returns when it has: a leader hands"
-                + " leadership over first, the member's process ends, its data can't be resumed.")
+        description = "Makes the member at --via leave its cluster, and waits until it has left. A leader transfers"
+                + " leadership first. The member's process exits, and its data cannot be resumed.")
 public final class LeaveCommand implements Callable<Integer> {
     private final CliContext environment;
 
@@ -33,7 +33,7 @@ public final class LeaveCommand implements Callable<Integer> {
     public Integer call() {
         if (client.via().size() != 1) {
             throw new CommandLine.ParameterException(
-                    spec.commandLine(), "Give --via one address: that of the member that is to leave");
+                    spec.commandLine(), "--via must be exactly one address: the member that should leave");
         }
         try (PandoClient connected = client.connect(environment.library())) {
             connected.leave();

@@ -18,13 +18,13 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends lines without waiting for each: the client bounds how many are on their way. After the first that fails
- * nothing more is sent, and the error says which lines are appended. For one thread.
+ * Appends lines as a pipeline, without waiting for each; the client limits how many are in flight. Stops sending at the
+ * first failure, and reports which lines were appended. Not thread-safe.
  */
 final class LineAppender {
     private final PandoClient client;
     private final LongConsumer bytesRead;
-    private final Deque<Sent> underWay = new ArrayDeque<>();
+    private final Deque<Sent> inFlight = new ArrayDeque<>();
     private @Nullable Appended last;
 
     private record Sent(long line, CompletableFuture<Appended> outcome) {}
@@ -34,33 +34,33 @@ final class LineAppender {
         this.bytesRead = bytesRead;
     }
 
-    /** Where the last line stands; empty if there was none. */
+    /** Returns the log position of the last line, or empty if there were no lines. */
     Optional<Appended> last() {
         return Optional.ofNullable(last);
     }
 
-    /** Returns when all lines are committed. */
+    /** Appends all lines and blocks until they are committed. */
     void appendAll(LineReader lines) throws IOException {
         try {
             for (byte[] line = lines.next(); line != null; line = lines.next()) {
-                underWay.add(new Sent(lines.number(), client.appendAsync(line)));
+                inFlight.add(new Sent(lines.number(), client.appendAsync(line)));
                 bytesRead.accept(lines.bytesRead());
-                settle(false);
+                collectResults(false);
             }
         } catch (LineTooLongException e) {
-            settle(true);
+            collectResults(true);
             throw new CommandException(
                     ExitCode.FAILED,
-                    e.getMessage() + ", " + upTo(e.lineNumber() - 1) + "; split the line, then append from it on",
+                    e.getMessage() + ", " + upTo(e.lineNumber() - 1) + "; split the line, then append again starting from that line",
                     e);
         }
-        settle(true);
+        collectResults(true);
     }
 
-    /** Takes outcomes from the head: those that are there, or all. */
-    private void settle(boolean all) {
-        for (Sent head = underWay.peek(); head != null && (all || head.outcome().isDone()); head = underWay.peek()) {
-            underWay.remove();
+    /** Collects results in order: those that are already complete or, if {@code all} is set, all of them. */
+    private void collectResults(boolean all) {
+        for (Sent head = inFlight.peek(); head != null && (all || head.outcome().isDone()); head = inFlight.peek()) {
+            inFlight.remove();
             last = await(head);
         }
     }
@@ -87,15 +87,15 @@ final class LineAppender {
 
     private String upTo(long line) {
         return last == null || line == 0
-                ? "nothing before it is appended"
-                : "the %,d before it are appended, the last at index %d".formatted(line, last.index());
+                ? "no earlier line was appended"
+                : "the %,d before it were appended, the last at index %d".formatted(line, last.index());
     }
 
-    /** Waits for what is still under way, to say how it ended. */
+    /** Waits for the appends still in flight, and describes their outcomes. */
     private String laterLines() {
         long appended = 0;
         long open = 0;
-        for (Sent later : underWay) {
+        for (Sent later : inFlight) {
             try {
                 later.outcome().get();
                 appended++;
@@ -106,7 +106,7 @@ final class LineAppender {
                 open++;
             }
         }
-        return (appended == 0 ? "" : ", %,d after it too".formatted(appended))
-                + (open == 0 ? "" : ", %,d after it may be".formatted(open));
+        return (appended == 0 ? "" : ", %,d after it were also appended".formatted(appended))
+                + (open == 0 ? "" : ", %,d after it may have been appended".formatted(open));
     }
 }

@@ -15,10 +15,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "members",
         description = {
-            "Lists who belongs to the cluster, how they are doing, and who leads.",
-            "With --json: one object with clusterId, term, leader, rosterIndex (the entry that says who belongs), and"
-                    + " members with id, address, role, state and lag (entries behind the leader); what is not known is"
-                    + " null."
+            "Lists the cluster's members with their roles and states, and the leader.",
+            "With --json: one object with clusterId, term, leader, rosterIndex (log index of the"
+                    + " current membership), and members with id, address, role, state and lag (entries behind"
+                    + " the leader). Unknown values are null."
         })
 public final class MembersCommand implements Callable<Integer> {
     private final CliContext environment;

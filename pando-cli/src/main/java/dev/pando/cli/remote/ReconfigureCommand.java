@@ -26,10 +26,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "reconfigure",
         description = {
-            "Changes several members at once: all of what is asked for, or nothing; returns when that is committed. Where more"
-                    + " than one voter changes, majorities of those of before and of those of after decide meanwhile.",
-            "With --json: one object with promoted, demoted and removed (ids), rosterIndex and members, as they are"
-                    + " afterwards."
+            "Applies several membership changes atomically, and waits until they are committed. Uses"
+                    + " joint consensus if more than one voter changes.",
+            "With --json: one object with promoted, demoted and removed (ids), and the resulting"
+                    + " rosterIndex and members."
         })
 public final class ReconfigureCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -41,35 +41,35 @@ public final class ReconfigureCommand implements Callable<Integer> {
             names = "--promote",
             paramLabel = MemberSelector.LABEL,
             split = ",",
-            description = "Make voters of read replicas: each named " + MemberSelector.DESCRIPTION)
+            description = "Promote read replicas to voters. For each, give " + MemberSelector.DESCRIPTION)
     private List<String> promote = List.of();
 
     @Option(
             names = "--demote",
             paramLabel = MemberSelector.LABEL,
             split = ",",
-            description = "Make read replicas of voters, which have no vote and go on receiving the log.")
+            description = "Demote voters to read replicas, which receive the log but do not vote.")
     private List<String> demote = List.of();
 
     @Option(
             names = "--remove",
             paramLabel = MemberSelector.LABEL,
             split = ",",
-            description = "Remove members; those that still run stop. Their data can't be used again.")
+            description = "Remove members. Running members stop, and their data cannot be reused.")
     private List<String> remove = List.of();
 
     @Option(
             names = "--if-roster",
             paramLabel = "INDEX",
             description =
-                    "Do it only if the roster is still the one with this index, as `pando members --json` says it.")
+                    "Apply only if the rosterIndex shown by `pando members --json` is still INDEX.")
     private long ifRoster;
 
     @Option(
             names = "--force",
             description =
-                    "Do it even if those who answer are no quorum then. Only where the others are known to come back:"
-                            + " until they do nothing is committed any more.")
+                    "Apply even if the responding members would not form a quorum. Nothing commits"
+                            + " until the others return, so use it only if they will.")
     private boolean isForced;
 
     @Option(names = "--json", description = "Print one JSON object.")
@@ -82,12 +82,12 @@ public final class ReconfigureCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (ifRoster < 0) {
-            throw new CommandException(ExitCode.USAGE, "a roster's index is 1 or more, not " + ifRoster);
+            throw new CommandException(ExitCode.USAGE, "--if-roster must be at least 1, not " + ifRoster);
         }
         if (promote.isEmpty() && demote.isEmpty() && remove.isEmpty()) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "there is nothing to change: say --promote, --demote or --remove, each with members");
+                    "nothing to change: give --promote, --demote or --remove with at least one member");
         }
         List<MemberSelector> promoted;
         List<MemberSelector> demoted;
@@ -102,7 +102,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
             add(changes, promoted, Change.Promote::new);
             add(changes, demoted, Change.Demote::new);
             add(changes, removed, Change.Remove::new);
-            RetryAdvice.tell(client, () -> connected.reconfigure(new Reconfiguration(ifRoster, changes, isForced)));
+            RetryAdvice.runWithAdvice(client, () -> connected.reconfigure(new Reconfiguration(ifRoster, changes, isForced)));
             afterwards = json ? connected.members() : null;
         }
         if (afterwards != null) {

@@ -17,9 +17,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove",
         description = {
-            "Removes a member that is lost for good, and returns when that is committed. One that still runs is removed as"
-                    + " well, and stops; have it leave instead where it can be reached. Its data can't be used again.",
-            "With --json: one object with removed (the id) and address; null where nobody had the id."
+            "Removes a permanently lost member, and waits until the removal is committed. Its data"
+                    + " cannot be reused. A running member is also removed and stops, but prefer `pando leave` if"
+                    + " it is reachable.",
+            "With --json: one object with removed (the id) and address (null if no member had that id)."
         })
 public final class RemoveCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -30,7 +31,7 @@ public final class RemoveCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
-    @Parameters(paramLabel = MemberSelector.LABEL, description = "The member, " + MemberSelector.DESCRIPTION)
+    @Parameters(paramLabel = MemberSelector.LABEL, description = "The member to remove: " + MemberSelector.DESCRIPTION)
     private String name = "";
 
     public RemoveCommand(CliContext environment) {
@@ -43,7 +44,7 @@ public final class RemoveCommand implements Callable<Integer> {
         try (PandoClient connected = client.connect(environment.library())) {
             member = MemberSelector.find(name, connected.members());
             MemberId id = member.id();
-            RetryAdvice.tell(client, () -> connected.remove(id));
+            RetryAdvice.runWithAdvice(client, () -> connected.remove(id));
         }
         if (json) {
             ObjectNode node = Json.object();

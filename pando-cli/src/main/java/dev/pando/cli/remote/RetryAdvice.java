@@ -5,18 +5,18 @@ import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 
-/** Says of what failed whether it may have come about, and what to do then. */
+/** Extends the error of a failed admin operation with whether it may have taken effect, and what to do next. */
 final class RetryAdvice {
     private RetryAdvice() {}
 
     /**
-     * Has the cluster do something to itself.
+     * Runs an admin operation.
      *
-     * @throws CommandException with the exit code of what failed
+     * @throws CommandException if it fails, with the exit code for that failure
      */
-    static void tell(ClientOptions client, Runnable order) {
+    static void runWithAdvice(ClientOptions client, Runnable operation) {
         try {
-            order.run();
+            operation.run();
         } catch (RaftException e) {
             ErrorReport failure = ErrorReport.of(e);
             throw new CommandException(failure.exitCode(), failure.message() + " " + next(e, client), e);
@@ -26,7 +26,7 @@ final class RetryAdvice {
     private static String next(RaftException error, ClientOptions client) {
         String show = "`pando members --via " + String.join(",", client.via()) + "` shows ";
         return error.mayHaveTakenEffect()
-                ? "It may have taken effect, or may yet: " + show + "whether it has; if not, say it again."
-                : "It has not taken effect: " + show + "who there is, and how they are.";
+                ? "The operation may have taken effect, or may still do so: " + show + "whether it did; if not, retry."
+                : "The operation did not take effect: " + show + "the current members and their states.";
     }
 }

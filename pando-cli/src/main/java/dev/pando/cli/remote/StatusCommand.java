@@ -20,18 +20,18 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Shows how the cluster is doing, as its leader sees it, or the member that answers first where nobody leads.",
-            "With --json: one object with clusterId, member (who says so), term, leader, commitIndex, appliedIndex,"
-                    + " lastIndex, canCommit, obstacle (why nothing would be committed now), spareVoters (how many may"
-                    + " be lost so that the others still commit), protocolLevel (the protocol level that the cluster has reached),"
-                    + " members with id, address, role, state, matchIndex, lag"
-                    + " (entries behind the leader), percent (of the log that it has), lastContactMs (since the leader"
-                    + " heard from it), roundTripMicros and protocolLevel (the highest that it knows), machines where there are some, vitals (what the member measures of"
-                    + " itself), and events (the latest elections, changes of the membership and troubles). What is not"
-                    + " known is null. docs/observability.md tells the rest."
+            "Shows the cluster's status as seen by the leader or, if there is none, by the first member"
+                    + " that responds.",
+            "With --json: one object with clusterId, member (the reporting member), term, leader,"
+                    + " commitIndex, appliedIndex, lastIndex, canCommit, obstacle (why commits are blocked),"
+                    + " spareVoters (voter failures tolerated), protocolLevel, members, machines (state machines,"
+                    + " if any), vitals (metrics) and events (recent elections, membership changes and faults)."
+                    + " Each member has id, address, role, state, matchIndex, lag (entries behind the leader),"
+                    + " percent (of the log replicated), lastContactMs, roundTripMicros and protocolLevel"
+                    + " (highest supported). Unknown values are null. See docs/operations/monitoring.md."
         })
 public final class StatusCommand implements Callable<Integer> {
-    /** To the upper left corner; each line then replaces what was there, so that nothing flickers. */
+    /** Moves the cursor to the top left. Overwriting each line instead of clearing the screen avoids flicker. */
     private static final String HOME = "\u001b[H";
 
     private static final String REST_OF_LINE = "\u001b[K";
@@ -51,7 +51,7 @@ public final class StatusCommand implements Callable<Integer> {
             paramLabel = "TIME",
             fallbackValue = "1s",
             converter = DurationConverter.class,
-            description = "Say it again and again, every second or as often as said, with rates, until interrupted.")
+            description = "Refresh at this interval and show rates, until interrupted. TIME defaults to 1s.")
     private @Nullable Duration interval;
 
     public StatusCommand(CliContext environment) {

@@ -23,10 +23,10 @@ import picocli.CommandLine.Spec;
         name = "tail",
         description = {
             "Prints the committed entries of the log, in order.",
-            "Without --json: what was appended, byte for byte, and a newline after each; entries that the cluster made"
-                    + " for itself are left out. What `append FILE` put there comes out as FILE again.",
-            "With --json: each entry of every kind as an object on a line of its own: index, term, kind (data, config,"
-                    + " noop, session), and payload, or payloadBase64 where it isn't UTF-8."
+            "Without --json: each payload byte for byte, followed by a newline; internal entries are"
+                    + " skipped. This reproduces a file written with `append FILE`.",
+            "With --json: one object per entry, including internal entries, with index, term, kind"
+                    + " (data, config, noop, session) and payload (payloadBase64 if not UTF-8)."
         })
 public final class TailCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -42,10 +42,10 @@ public final class TailCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "N",
             defaultValue = "1",
-            description = "The index to begin at, from 1. Default: 1.")
+            description = "The first index to print. Default: 1.")
     private long from = 1;
 
-    @Option(names = "--follow", description = "Wait for more at the end of the log, until interrupted.")
+    @Option(names = "--follow", description = "Keep printing new entries until interrupted.")
     private boolean follow;
 
     @Option(names = "--json", description = "Print entries of all kinds as JSON objects.")
@@ -59,7 +59,7 @@ public final class TailCommand implements Callable<Integer> {
     public Integer call() {
         if (from < 1) {
             throw new CommandLine.ParameterException(
-                    spec.commandLine(), "Indexes begin at 1: give --from 1 or more, not " + from);
+                    spec.commandLine(), "--from must be at least 1, not " + from);
         }
         PrintStream out = environment.out();
         EntryPrinter printer = json ? EntryPrinter.json(out) : EntryPrinter.plain(out);
@@ -82,7 +82,7 @@ public final class TailCommand implements Callable<Integer> {
         }
     }
 
-    /** Flushes before it waits; ends when nobody reads any more. */
+    /** Prints entries as they arrive, flushing before each wait. Returns once standard output is closed. */
     private void follow(Listener entries, EntryPrinter printer) {
         while (true) {
             Optional<Entry> next = entries.poll(Duration.ZERO);

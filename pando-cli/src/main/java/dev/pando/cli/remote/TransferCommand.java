@@ -20,9 +20,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "transfer",
         description = {
-            "Hands leadership over: to the voter that is named, or to the one with the longest log; returns when that leads."
-                    + " Appends go on under it, each once.",
-            "With --json: one object with term and leader (an id), as they are afterwards."
+            "Transfers leadership to the given voter, or to the one with the longest log, and waits"
+                    + " until it is the leader. Appends continue under the new leader without duplicates.",
+            "With --json: one object with the resulting term and leader (an id)."
         })
 public final class TransferCommand implements Callable<Integer> {
     private final CliContext environment;
@@ -36,7 +36,7 @@ public final class TransferCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = MemberSelector.LABEL,
-            description = "The voter that is to lead, " + MemberSelector.DESCRIPTION + " Default: any but the leader.")
+            description = "The new leader: " + MemberSelector.DESCRIPTION + " Default: any other voter.")
     private @Nullable String name;
 
     public TransferCommand(CliContext environment) {
@@ -47,12 +47,12 @@ public final class TransferCommand implements Callable<Integer> {
     public Integer call() {
         Status afterwards;
         try (PandoClient connected = client.connect(environment.library())) {
-            Runnable order = connected::transferLeadership;
+            Runnable operation = connected::transferLeadership;
             if (name != null) {
                 MemberId target = MemberSelector.find(name, connected.members()).id();
-                order = () -> connected.transferLeadership(target);
+                operation = () -> connected.transferLeadership(target);
             }
-            RetryAdvice.tell(client, order);
+            RetryAdvice.runWithAdvice(client, operation);
             afterwards = connected.status();
         }
         if (json) {

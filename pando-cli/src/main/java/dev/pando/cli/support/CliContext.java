@@ -9,22 +9,22 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a command has around it.
+ * The process context that a command runs in. Tests substitute their own.
  *
- * @param library what it calls
- * @param in standard input, as bytes
- * @param out for results; whoever writes a line that somebody may be waiting for flushes it
- * @param err for what people read: progress, what is going on, errors
- * @param terminal whether a person watches {@code err}
+ * @param library the Pando API
+ * @param in standard input
+ * @param out standard output, for results; buffered, so flush any line that a script may be waiting for
+ * @param err standard error, for progress, status messages and errors
+ * @param terminal whether {@code err} is a terminal
  */
 public record CliContext(PandoFacade library, InputStream in, PrintStream out, PrintStream err, boolean terminal) {
 
-    /** Set by the {@code pando} script, which can tell. */
+    /** Set by the {@code pando} script, which can detect a terminal. */
     private static final String TERMINAL_PROPERTY = "pando.terminal";
 
     private static final int OUT_BUFFER_BYTES = 1 << 16;
 
-    /** That of this process. Text is UTF-8 whatever the locale says, since payloads are shown as they are. */
+    /** Returns this process's context. Output is UTF-8 in every locale, because payloads are printed unchanged. */
     public static CliContext ofThisProcess() {
         OutputStream buffered = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), OUT_BUFFER_BYTES);
         PrintStream out = new PrintStream(buffered, false, StandardCharsets.UTF_8);

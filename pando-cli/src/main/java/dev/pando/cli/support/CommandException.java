@@ -1,6 +1,6 @@
 package dev.pando.cli.support;
 
-/** A command can't do what it was asked. The message says why and what to do, for the user to read. */
+/** A command failed. The message is shown to the user, and gives the reason and the remedy. */
 public final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -16,20 +16,20 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /**
- * An error as the user gets it.
+ * An error as it is reported to the user.
  *
- * @param exitCode what the program ends with
- * @param message one line
+ * @param exitCode the process's exit code
+ * @param message a single line
  */
 public record ErrorReport(ExitCode exitCode, String message) {
 
-    /** What to say of an error, whatever wraps it. */
+    /** Builds the report for an error, unwrapping it first. */
     public static ErrorReport of(Throwable error) {
         Throwable cause = unwrapped(error);
         return new ErrorReport(exitCode(cause), oneLine(message(cause)));
     }
 
-    /** The error itself, without what futures and streams put around it. */
+    /** Strips the wrapper exceptions that futures and streams add. */
     public static Throwable unwrapped(Throwable error) {
         Throwable at = error;
         while (at instanceof CompletionException
@@ -71,14 +71,14 @@ public record ErrorReport(ExitCode exitCode, String message) {
         if (error instanceof IOException io) {
             return ioMessage(io);
         }
-        if (message != null && isSpokenToTheUser(error)) {
+        if (message != null && hasUserMessage(error)) {
             return message;
         }
-        return "unexpected error: " + error + "; run the command again with --verbose to see where it comes from";
+        return "unexpected error: " + error + "; run the command again with --verbose for a stack trace";
     }
 
-    /** These say in their message what happened and what to do; whatever else gets here is a fault of the program. */
-    private static boolean isSpokenToTheUser(Throwable error) {
+    /** Returns whether the exception's message is written for users. Any other exception indicates a bug. */
+    private static boolean hasUserMessage(Throwable error) {
         return error instanceof CommandException
                 || error instanceof RaftException
                 || error instanceof IllegalArgumentException;
@@ -86,16 +86,16 @@ public record ErrorReport(ExitCode exitCode, String message) {
 
     private static String ioMessage(IOException error) {
         if (error instanceof NoSuchFileException missing) {
-            return missing.getFile() + " does not exist; give a file that does, or - for standard input";
+            return missing.getFile() + " does not exist; give an existing file, or - for standard input";
         }
         if (error instanceof AccessDeniedException denied) {
-            return denied.getFile() + " may not be read or written; see to its permissions";
+            return denied.getFile() + " cannot be accessed; check its permissions";
         }
         if (error instanceof FileSystemException file && file.getReason() != null) {
             return file.getFile() + ": " + file.getReason();
         }
         String message = error.getMessage();
-        return message == null ? error.toString() : "input or output failed: " + message;
+        return message == null ? error.toString() : "I/O error: " + message;
     }
 
     private static String oneLine(String message) {

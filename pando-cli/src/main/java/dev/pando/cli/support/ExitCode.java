@@ -3,16 +3,16 @@ package dev.pando.cli.support;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** How the program ends. The numbers are part of its interface and don't change. */
+/** The CLI's exit codes. The numbers are a stable interface. */
 public enum ExitCode {
-    OK(0, "done; a member was closed in good order (also by SIGTERM or SIGINT) or left its cluster"),
-    FAILED(1, "failed: the line on standard error says why, and what to do"),
-    USAGE(2, "wrong options or arguments"),
-    UNKNOWN(3, "nobody said how it ended: it may have come about, once, or may still"),
-    UNREACHABLE(4, "no member or no leader answered: try again"),
-    REMOVED(5, "the member was removed from its cluster by others, or its data is that of a removed member"),
-    STORAGE(6, "a write or a sync failed and the member stopped: see to the disk, then resume"),
-    DAMAGED(7, "the member needs something stored that is damaged, and stopped: resume it, and it mends that first");
+    OK(0, "success; a member shut down gracefully (including on SIGTERM or SIGINT) or left its cluster"),
+    FAILED(1, "failure; standard error gives the reason and the remedy"),
+    USAGE(2, "invalid options or arguments"),
+    UNKNOWN(3, "outcome unknown; the operation may have taken effect (at most once), or may still do so"),
+    UNREACHABLE(4, "no member or no leader responded; retry"),
+    REMOVED(5, "the member was removed from its cluster, or the data directory belongs to a removed member"),
+    STORAGE(6, "the member stopped because a write or fsync failed; fix the disk, then resume it"),
+    DAMAGED(7, "the member stopped because data it needs is corrupt; resume it to repair the data");
 
     private final int code;
     private final String meaning;
@@ -26,12 +26,12 @@ public enum ExitCode {
         return code;
     }
 
-    /** What it says to whoever called the program. */
+    /** Returns the description shown in the help. */
     public String meaning() {
         return meaning;
     }
 
-    /** As {@code --help} lists them. */
+    /** Returns the codes and their descriptions, formatted for {@code --help}. */
     public static Map<String, String> listed() {
         Map<String, String> list = new LinkedHashMap<>();
         for (ExitCode value : values()) {

@@ -7,9 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lines of a stream, as bytes. A line ends before a newline ({@code \n}); a carriage return before it stays. What
- * follows the last newline is a line if it has any bytes; an empty stream has none. Holds one line at a time. For one
- * thread.
+ * Reads a stream line by line, as bytes. Lines end at {@code \n}; a preceding carriage return is kept. Any bytes after
+ * the last newline form a final line, and an empty stream has no lines. Buffers one line at a time. Not thread-safe.
  */
 public final class LineReader implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 16;
@@ -22,16 +21,16 @@ public final class LineReader implements AutoCloseable {
     private long number;
     private long bytesRead;
 
-    /** @param maxLineBytes a longer line is an error, found without reading it all */
+    /** @param maxLineBytes the maximum line length; a longer line fails without being read to its end */
     public LineReader(InputStream in, int maxLineBytes) {
         this.in = in;
         this.maxLineBytes = maxLineBytes;
     }
 
     /**
-     * The next line without its newline; null at the end.
+     * Returns the next line without its newline, or null at the end of the stream.
      *
-     * @throws LineTooLongException if it is longer than the bound: what was returned before it stands
+     * @throws LineTooLongException if the line exceeds the maximum; earlier lines remain valid
      */
     public byte @Nullable [] next() throws IOException {
         if (position == limit && !fill()) {
@@ -47,7 +46,7 @@ public final class LineReader implements AutoCloseable {
         return line;
     }
 
-    /** A line that goes on behind the buffer, or ends with the stream. */
+    /** Reads a line that extends past the buffer, or that has no final newline. */
     private byte[] longLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream(2 * (limit - position));
         do {
@@ -64,12 +63,12 @@ public final class LineReader implements AutoCloseable {
         return line.toByteArray();
     }
 
-    /** The number of the line that {@link #next} gave last, from 1; 0 before the first. */
+    /** Returns the 1-based number of the line that {@link #next} last returned, or 0 before the first. */
     public long number() {
         return number;
     }
 
-    /** Bytes taken from the stream so far. */
+    /** Returns the number of bytes read from the stream so far. */
     public long bytesRead() {
         return bytesRead;
     }
@@ -79,7 +78,7 @@ public final class LineReader implements AutoCloseable {
         in.close();
     }
 
-    /** Where the next newline stands in the buffer; its limit if there is none. */
+    /** Returns the buffer position of the next newline, or the limit if there is none. */
     private int newline() {
         for (int i = position; i < limit; i++) {
             if (buffer[i] == '\n') {

@@ -2,7 +2,7 @@ package dev.pando.cli.support;
 
 import java.io.IOException;
 
-/** A line has more bytes than an entry may have. */
+/** An input line exceeds the maximum entry size. */
 public final class LineTooLongException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -10,7 +10,7 @@ public final class LineTooLongException extends IOException {
     private final int maxLineBytes;
 
     public LineTooLongException(long lineNumber, int maxLineBytes) {
-        super("line %,d has more than the %,d bytes that an entry may have".formatted(lineNumber, maxLineBytes));
+        super("line %,d exceeds the maximum entry size of %,d bytes".formatted(lineNumber, maxLineBytes));
         this.lineNumber = lineNumber;
         this.maxLineBytes = maxLineBytes;
     }

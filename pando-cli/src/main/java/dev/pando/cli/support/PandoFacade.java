@@ -16,10 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the commands need of Pando. Tests put a cluster of their own in its place. */
+/** The parts of the Pando API that commands call. Tests substitute a fake cluster. */
 public interface PandoFacade {
 
-    /** The real one. */
+    /** The real implementation. */
     PandoFacade PANDO = new PandoFacade() {
         @Override
         public Member start(RaftOptions options, String listen) {
@@ -70,20 +70,20 @@ public interface PandoFacade {
 
     Member join(RaftOptions options, String listen, List<String> via);
 
-    /** @param tls null for connections without */
+    /** @param tls null to connect without TLS */
     PandoClient connect(List<String> via, Duration timeout, @Nullable TlsOptions tls);
 
-    /** Without TLS. */
+    /** Connects without TLS. */
     default PandoClient connect(List<String> via, Duration timeout) {
         return connect(via, timeout, null);
     }
 
-    /** Opens a member's data to make a new cluster of it. */
+    /** Opens a member's data directory in order to recover a new cluster from it. */
     Recovery recovery(Path data);
 
-    /** Runs one seed of the simulator. May be called by several threads at once. */
+    /** Runs the simulator with one seed. Thread-safe. */
     SimulationResult simulate(SimulationOptions options, long seed, Trace trace);
 
-    /** The rare situations that a long run of the simulator has to reach, besides those that its results name. */
+    /** Returns the coverage goals that a long simulator run must reach, in addition to those named in its results. */
     List<String> situations(LogUse use);
 }

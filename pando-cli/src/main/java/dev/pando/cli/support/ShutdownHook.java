@@ -1,6 +1,6 @@
 package dev.pando.cli.support;
 
-/** What is to be done when a signal ends the process, for as long as it is needed. */
+/** A removable JVM shutdown hook, for cleaning up when a signal ends the process. */
 public final class ShutdownHook {
     private final Thread thread;
     private volatile boolean running;
@@ -14,24 +14,24 @@ public final class ShutdownHook {
                 name);
     }
 
-    /** Has the action done on a thread of this name when the process ends. */
+    /** Registers an action to run at shutdown, on a thread with the given name. */
     public static ShutdownHook add(String name, Runnable action) {
         ShutdownHook hook = new ShutdownHook(action, name);
         Runtime.getRuntime().addShutdownHook(hook.thread);
         return hook;
     }
 
-    /** Whether the process is ending, and the action has begun. */
+    /** Returns whether the JVM is shutting down and the action has started. */
     public boolean isRunning() {
         return running;
     }
 
-    /** The action is not needed any more; no matter if it has begun. */
+    /** Unregisters the hook. Does nothing if shutdown has already begun. */
     public void remove() {
         try {
             Runtime.getRuntime().removeShutdownHook(thread);
         } catch (IllegalStateException e) {
-            // The process is ending, so it is done already, or runs.
+            // The JVM is shutting down, so the hook is running or has finished.
         }
     }
 }

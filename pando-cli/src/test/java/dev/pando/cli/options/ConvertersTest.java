@@ -24,7 +24,7 @@ final class ConvertersTest {
     void anythingElseIsNoTime(String text) {
         assertThatThrownBy(() -> new DurationConverter().convert(text))
                 .isInstanceOf(TypeConversionException.class)
-                .hasMessageContaining("'" + text + "' is not a time");
+                .hasMessageContaining("'" + text + "' is not a duration");
     }
 
     @Test

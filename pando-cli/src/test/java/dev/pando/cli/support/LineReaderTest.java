@@ -82,7 +82,7 @@ final class LineReaderTest {
         assertThat(lines.next()).asString().isEqualTo("ok");
         assertThatThrownBy(lines::next)
                 .isInstanceOf(LineTooLongException.class)
-                .hasMessage("line 2 has more than the 10 bytes that an entry may have");
+                .hasMessage("line 2 exceeds the maximum entry size of 10 bytes");
     }
 
     @Test

@@ -1,7 +1,7 @@
 package dev.pando.cli.lab.bench;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pando.cli.lab.process.Usage;
+import dev.pando.cli.support.Usage;
 import dev.pando.cli.output.Json;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;

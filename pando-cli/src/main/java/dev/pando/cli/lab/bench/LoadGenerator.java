@@ -1,7 +1,7 @@
 package dev.pando.cli.lab.bench;
 
 import dev.pando.cli.lab.process.Await;
-import dev.pando.cli.lab.process.Usage;
+import dev.pando.cli.support.Usage;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import java.time.Duration;

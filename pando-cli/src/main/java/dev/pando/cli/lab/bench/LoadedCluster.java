@@ -1,6 +1,6 @@
 package dev.pando.cli.lab.bench;
 
-import dev.pando.cli.lab.process.Usage;
+import dev.pando.cli.support.Usage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,5 +1,7 @@
 package dev.pando.cli.lab.process;
 
+import dev.pando.cli.support.Usage;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CommandException;

@@ -1,6 +1,5 @@
 package dev.pando.cli.lab.process;
 
-import dev.pando.cli.Main;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +19,9 @@ public record ProgramCommand(List<String> prefix) {
 
     /** A demo is over in seconds: with the second compiler at work beside it, it takes half as long again. */
     private static final String JVM_FLAGS = "-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
+    /** A string, because this package must not depend on the root package. */
+    private static final String MAIN_CLASS = "dev.pando.cli.Main";
 
     public ProgramCommand {
         prefix = List.copyOf(prefix);
@@ -45,7 +47,7 @@ public record ProgramCommand(List<String> prefix) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         flags.forEach(command::add);
-        command.addAll(List.of("-cp", absolute(System.getProperty("java.class.path")), Main.class.getName()));
+        command.addAll(List.of("-cp", absolute(System.getProperty("java.class.path")), MAIN_CLASS));
         return new ProgramCommand(command);
     }
 

@@ -1,9 +1,9 @@
 package dev.pando.cli.lab.sim;
 
-import dev.pando.cli.Main;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.CommonFlags;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.SimulationResult;
@@ -139,7 +139,7 @@ public final class SimCommand implements Callable<Integer> {
     private void show(Finding finding) {
         findings.add(finding);
         print(json ? Json.line(finding.json()) + System.lineSeparator() : finding.text() + System.lineSeparator());
-        if (spec.commandLine().getParseResult().hasMatchedOption(Main.VERBOSE)) {
+        if (spec.commandLine().getParseResult().hasMatchedOption(CommonFlags.VERBOSE)) {
             finding.violation().printStackTrace(environment.err());
         }
     }

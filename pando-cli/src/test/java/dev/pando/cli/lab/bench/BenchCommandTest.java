@@ -185,7 +185,7 @@ final class BenchCommandTest {
                 "bench --seconds 0              | --seconds is 1 to 86400, not 0",
                 "bench --warm-up -1             | --warm-up is 0 to 86400, not -1",
                 "bench --operation delete       | --operation",
-                "bench --reads eventual         | 'eventual' is none of linearizable, lease and local",
+                "bench --reads eventual         | 'eventual' is not one of linearizable, lease or local",
                 "bench --dir no/such/folder     | --dir no/such/folder is no folder",
                 "bench snapshots --entries 0    | --entries is 1 to 100000000, not 0",
                 "bench snapshots --rounds 0     | --rounds is 1 to 1000, not 0",

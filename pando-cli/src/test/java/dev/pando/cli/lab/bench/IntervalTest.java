@@ -2,7 +2,7 @@ package dev.pando.cli.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.cli.lab.process.Usage;
+import dev.pando.cli.support.Usage;
 import dev.pando.cli.output.Json;
 import java.util.stream.DoubleStream;
 import org.HdrHistogram.Histogram;

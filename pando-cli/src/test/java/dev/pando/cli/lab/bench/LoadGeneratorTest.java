@@ -2,7 +2,7 @@ package dev.pando.cli.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.cli.lab.process.Usage;
+import dev.pando.cli.support.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

@@ -28,7 +28,7 @@ final class DemoCommandTest {
 
         assertThat(cli.out()).isEmpty();
         assertThat(cli.err())
-                .isEqualTo("pando demo: line 2 has more than the 10 bytes that an entry may have; raise the bound with"
+                .isEqualTo("pando demo: line 2 exceeds the maximum entry size of 10 bytes; raise the bound with"
                         + " --max-entry, up to 64MiB\n");
     }
 
@@ -37,7 +37,7 @@ final class DemoCommandTest {
         assertThat(cli.run("demo", "--input", folder.resolve("none").toString()))
                 .isEqualTo(1);
 
-        assertThat(cli.err()).contains("none does not exist; give a file that does, or - for standard input");
+        assertThat(cli.err()).contains("none does not exist; give an existing file, or - for standard input");
     }
 
     @Test
@@ -54,7 +54,7 @@ final class DemoCommandTest {
         assertThat(cli.err())
                 .isEqualTo(
                         "pando demo: Invalid value for option '--scenario': 'grow' is no scenario; there are default,"
-                                + " grow-shrink, rolling-restart, replace, one-two-one; `pando demo --help` lists what there is.\n");
+                                + " grow-shrink, rolling-restart, replace, one-two-one; `pando demo --help` shows the usage.\n");
     }
 
     @Test

@@ -86,7 +86,7 @@ final class InputTest {
     void aLineAboveTheBoundIsFoundAtOnce() {
         assertThatThrownBy(() -> input("a\n12345678901\n"))
                 .isInstanceOf(LineTooLongException.class)
-                .hasMessage("line 2 has more than the 10 bytes that an entry may have");
+                .hasMessage("line 2 exceeds the maximum entry size of 10 bytes");
     }
 
     @Test

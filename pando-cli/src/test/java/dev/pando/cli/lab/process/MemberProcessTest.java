@@ -1,5 +1,7 @@
 package dev.pando.cli.lab.process;
 
+import dev.pando.cli.support.Usage;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

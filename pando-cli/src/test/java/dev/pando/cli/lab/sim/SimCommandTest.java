@@ -332,7 +332,7 @@ final class SimCommandTest {
         assertThat(cli.err())
                 .hasLineCount(1)
                 .startsWith("pando sim: ")
-                .contains(because, "`pando sim --help` lists what there is.");
+                .contains(because, "`pando sim --help` shows the usage.");
         assertThat(simulator.seeds).isEmpty();
     }
 

@@ -1,4 +1,5 @@
-package dev.pando.cli.lab.process;
+package dev.pando.cli.support;
+
 
 import static org.assertj.core.api.Assertions.assertThat;
 

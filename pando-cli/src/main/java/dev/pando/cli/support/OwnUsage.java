@@ -1,4 +1,4 @@
-package dev.pando.cli.lab.process;
+package dev.pando.cli.support;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
@@ -8,15 +8,15 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Knows what this process has used. */
+/** Measures this process's resource usage. */
 public final class OwnUsage {
-    /** By thread. One that has ended keeps what was last seen, lest the sum fall. */
+    /** Allocated bytes by thread id. A terminated thread keeps its last value, so that the sum never falls. */
     private final Map<Long, Long> allocatedBytes = new HashMap<>();
 
     /**
-     * So far.
+     * Returns the usage since the process started.
      *
-     * @param members that run in it
+     * @param members the members that run in this process
      */
     public Usage now(Collection<Member> members) {
         return new Usage(
@@ -38,7 +38,7 @@ public final class OwnUsage {
         long[] ids = threads.getAllThreadIds();
         long[] bytes = threads.getThreadAllocatedBytes(ids);
         for (int i = 0; i < ids.length; i++) {
-            allocatedBytes.merge(ids[i], bytes[i], Math::max); // of one that has just ended it says -1
+            allocatedBytes.merge(ids[i], bytes[i], Math::max); // -1 for a thread that has just terminated
         }
         return allocatedBytes.values().stream()
                 .mapToLong(each -> Math.max(0, each))

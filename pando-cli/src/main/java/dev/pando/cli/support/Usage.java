@@ -1,35 +1,35 @@
-package dev.pando.cli.lab.process;
+package dev.pando.cli.support;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * What processes and their members have used. What is not known is NaN, and so is every sum of it.
+ * The resources that processes and their members have used. An unknown value is NaN, as is any sum that includes it.
  *
- * @param cpuNs of all threads: members, load, collector and compiler
- * @param allocatedBytes of the heap
- * @param syncs of the members' logs
+ * @param cpuNs CPU time of all threads: members, load generator, garbage collector and JIT compiler
+ * @param allocatedBytes bytes allocated on the heap
+ * @param syncs number of fsyncs of the members' logs
  */
 public record Usage(double cpuNs, double allocatedBytes, double syncs) {
 
-    /** What both have used. */
+    /** Returns the sum of both usages. */
     public Usage and(Usage other) {
         return new Usage(cpuNs + other.cpuNs, allocatedBytes + other.allocatedBytes, syncs + other.syncs);
     }
 
-    /** What was used between an earlier moment and this one. */
+    /** Returns the usage since an earlier measurement. */
     public Usage since(Usage earlier) {
         return new Usage(cpuNs - earlier.cpuNs, allocatedBytes - earlier.allocatedBytes, syncs - earlier.syncs);
     }
 
-    /** For {@link #said}. */
+    /** Writes the values as JSON fields, which {@link #said} parses. */
     public void describe(ObjectNode node) {
         node.put("cpuNs", cpuNs);
         node.put("allocatedBytes", allocatedBytes);
         node.put("syncs", syncs);
     }
 
-    static Usage said(JsonNode node) {
+    public static Usage said(JsonNode node) {
         return new Usage(
                 node.path("cpuNs").asDouble(),
                 node.path("allocatedBytes").asDouble(),
