@@ -12,7 +12,7 @@
   <artifactId>pando-http</artifactId>
 
   <name>Pando HTTP server</name>
-  <description>Serves a member over HTTP: for programs in any language, for probes, and for people.</description>
+  <description>HTTP API, health probes and web console for a Pando member.</description>
 
   <dependencies>
     <dependency>
@@ -59,13 +59,13 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- Tests are clients: they need the JDK's, which the module does not. -->
+              <!-- The tests need the JDK's HTTP client, which the module does not require. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
         </executions>
       </plugin>
-      <!-- The console's charts: uPlot as it is published, with its licence beside it. -->
+      <!-- The console's charts: unmodified uPlot, with its licence. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -129,7 +129,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- So that the program can be built without compiling any test: -Dmaven.test.skip leaves no test-jars to depend on. -->
+    <!-- Lets the CLI be built without compiling tests: -Dmaven.test.skip leaves no test-jars to depend on. -->
     <profile>
       <id>tests</id>
       <activation>

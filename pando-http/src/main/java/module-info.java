@@ -1,4 +1,4 @@
-/** A member over HTTP. */
+/** The HTTP API and web console of a Pando member. */
 module dev.pando.http {
     requires static transitive org.jspecify;
     requires transitive dev.pando;

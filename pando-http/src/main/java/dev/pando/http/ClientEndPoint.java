@@ -16,28 +16,28 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
-/** This end of a client's connection, TLS not included; one of {@link Connections}. */
+/** The server side of a client's TCP connection, below TLS. Holds the state that {@link Connections} tracks. */
 final class ClientEndPoint extends SocketChannelEndPoint {
     private static final int NETWORK_BYTES = 8;
 
     private final Connections connections;
     private final InetAddress network;
 
-    // Guarded by the connections.
+    // Guarded by the lock of Connections.
 
-    /** Requests that have begun and not ended; more than one where the next has come early. */
-    int underWay;
+    /** Number of authorized requests in flight. Exceeds one if the next request arrives early. */
+    int inFlight;
 
-    /** Since when nothing is under way. */
+    /** When the connection last became idle. */
     long idleNanos;
 
-    /** Requests of anybody whose headers have come, and which are not answered. */
-    int asked;
+    /** Number of requests, authorized or not, whose headers have arrived and that await a response. */
+    int unanswered;
 
-    /** What has come latest: the next request may have begun in it. */
+    /** Size of the latest read, which may contain the start of the next request. */
     int latestBytes;
 
-    /** Of a request whose headers have not all come, at most. */
+    /** Upper bound on the bytes buffered for a request whose headers are incomplete. */
     int headBytes;
 
     ClientEndPoint(
@@ -52,7 +52,7 @@ final class ClientEndPoint extends SocketChannelEndPoint {
         this.network = network(((InetSocketAddress) channel.getRemoteAddress()).getAddress());
     }
 
-    /** Where a request comes from. */
+    /** Returns the connection on which a request arrived. */
     static ClientEndPoint of(Request request) {
         EndPoint endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
         while (endPoint instanceof EndPoint.Wrapper wrapper) {
@@ -61,7 +61,10 @@ final class ClientEndPoint extends SocketChannelEndPoint {
         return (ClientEndPoint) endPoint;
     }
 
-    /** What clients are counted by: the address, or the first 64 bits of an IPv6 one, since a machine has all that begin with them. */
+    /**
+     * Returns the key for per-client limits: the IPv4 address, or the /64 prefix of an IPv6 address, because one host
+     * can use its whole /64.
+     */
     InetAddress network() {
         return network;
     }
@@ -90,7 +93,7 @@ final class ClientEndPoint extends SocketChannelEndPoint {
         return bytes;
     }
 
-    /** @param bytes of text, not of TLS; less than 1 if nothing has come */
+    /** @param bytes the number of plaintext bytes received; less than 1 if none */
     void received(int bytes) {
         if (bytes > 0) {
             connections.received(this, bytes);

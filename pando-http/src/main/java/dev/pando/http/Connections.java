@@ -12,27 +12,28 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All connections. Those on which nothing is under way that its sender may ask for are a stranger's, as far as anybody knows: they don't
- * last, and the shorter the more there are. So strangers keep nobody out, be it a probe or a client; and many clients may come at once, since
- * these soon say what they want. Thread-safe.
+ * Tracks all HTTP connections and limits the idle ones. A connection is idle unless it has an authorized request in
+ * flight, and an idle connection is treated as unauthenticated. Idle connections time out, sooner when there are many.
+ * Unauthenticated peers therefore cannot lock out probes or clients, while many real clients can still connect at once,
+ * because they send a request promptly. Thread-safe.
  */
 final class Connections {
-    private static final LinkedHashSet<ClientEndPoint> NOBODY = new LinkedHashSet<>();
+    private static final LinkedHashSet<ClientEndPoint> NONE = new LinkedHashSet<>();
 
-    /** Beyond it, all together are a crowd. */
-    private static final int CROWD = 1_000;
+    /** Above this many idle connections in total, the shorter timeout applies. */
+    private static final int HIGH_IDLE_COUNT = 1_000;
 
-    static final int CROWD_OF_NETWORK = 500;
+    static final int HIGH_IDLE_COUNT_PER_NETWORK = 500;
 
-    /** For a request's line and headers, and for all of a request that anybody may send. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** Time allowed for a request's line and headers, or for the whole of a request that needs no authentication. */
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Thousands of clients may come at once, after a restart: it takes seconds until all of them are heard. */
-    private static final long PATIENCE_WITH_CROWDS_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** The timeout under load. After a restart thousands of clients may reconnect, and serving them takes seconds. */
+    private static final long IDLE_TIMEOUT_UNDER_LOAD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * Of all requests together whose headers have not all come, and whose senders are strangers. As headers of a few bytes each they take
-     * thirty times as much heap.
+     * Limit on the total bytes of incomplete request headers on idle connections. Headers of a few bytes each take
+     * thirty times their size on the heap.
      */
     static final int MAX_HEAD_BYTES = 2 << 20;
 
@@ -42,19 +43,19 @@ final class Connections {
 
     // Guarded by this.
 
-    /** By {@link ClientEndPoint#network}, those first that have been idle for longest. */
+    /** Idle connections by {@link ClientEndPoint#network}, longest idle first. */
     private final Map<InetAddress, LinkedHashSet<ClientEndPoint>> idle = new HashMap<>();
 
     private int idleCount;
 
-    /** Of all that are idle. */
+    /** Total bytes of incomplete headers on idle connections. */
     private int headBytes;
 
     private int busyCount;
 
     /**
-     * @param maxIdle beyond it one goes for each that comes
-     * @param maxBusy on which something may be under way
+     * @param maxIdle the limit on idle connections; above it, each new connection evicts one
+     * @param maxBusy the limit on authorized requests in flight
      */
     Connections(int maxIdle, int maxBusy, LongSupplier nanoTime) {
         this.maxIdle = maxIdle;
@@ -63,13 +64,13 @@ final class Connections {
     }
 
     void opened(ClientEndPoint client) {
-        ClientEndPoint tooMany;
+        ClientEndPoint evicted;
         synchronized (this) {
             addIdle(client);
-            tooMany = idleCount <= maxIdle ? null : eldestOfMost();
+            evicted = idleCount <= maxIdle ? null : evictionCandidate();
         }
-        if (tooMany != null) {
-            tooMany.close();
+        if (evicted != null) {
+            evicted.close();
         }
     }
 
@@ -77,7 +78,10 @@ final class Connections {
         removeIdle(client);
     }
 
-    /** More has come, of whatever it is. Where there is too much of what may be headers, those go who have sent the most of it. */
+    /**
+     * Records received bytes. If the bytes that may be incomplete headers exceed the limit, closes the connections that
+     * sent the most.
+     */
     void received(ClientEndPoint client, int bytes) {
         List<ClientEndPoint> largest;
         synchronized (this) {
@@ -85,63 +89,64 @@ final class Connections {
             if (!isIdle(client)) {
                 return;
             }
-            holdHead(client, client.asked > 0 ? bytes : client.headBytes + bytes);
+            holdHead(client, client.unanswered > 0 ? bytes : client.headBytes + bytes);
             largest = headBytes > MAX_HEAD_BYTES ? largestHeads() : List.of();
         }
         largest.forEach(ClientEndPoint::close);
     }
 
-    /** The line and the headers of a request have come. {@link #answered} has to follow. */
-    synchronized void asked(ClientEndPoint client) {
-        client.asked++;
+    /** Records that a request's line and headers have arrived. Must be followed by {@link #responseSent}. */
+    synchronized void requestReceived(ClientEndPoint client) {
+        client.unanswered++;
         if (removeIdle(client)) {
             addIdle(client);
             holdHead(client, client.latestBytes);
         }
     }
 
-    synchronized void answered(ClientEndPoint client) {
-        client.asked--;
+    synchronized void responseSent(ClientEndPoint client) {
+        client.unanswered--;
     }
 
     /**
-     * Its sender may ask for that. {@link #ended} has to follow.
+     * Records that a request was authorized. Must be followed by {@link #ended}.
      *
-     * @throws ProblemException if too much is under way
+     * @throws ProblemException if too many requests are in flight
      */
-    synchronized void begun(ClientEndPoint client) {
+    synchronized void requestAuthorized(ClientEndPoint client) {
         if (busyCount >= maxBusy) {
             throw new ProblemException(
-                    Problem.OVERLOADED, maxBusy + " requests are under way at this member; ask another one.");
+                    Problem.OVERLOADED, maxBusy + " requests are already in flight at this member, which is the limit; try another"
+                            + " member.");
         }
         busyCount++;
-        client.underWay++;
+        client.inFlight++;
         removeIdle(client);
     }
 
-    /** A request is answered, or has come to nothing. The next one may have begun already. */
+    /** Records that an authorized request completed or failed. The next request may have started already. */
     synchronized void ended(ClientEndPoint client) {
         busyCount--;
-        client.underWay--;
-        if (client.underWay == 0 && client.isOpen()) {
+        client.inFlight--;
+        if (client.inFlight == 0 && client.isOpen()) {
             addIdle(client);
         }
     }
 
-    /** Closes those that have been idle for too long. Called every so often. */
+    /** Closes connections that have been idle for too long. Called periodically. */
     void closeIdle() {
         long now = nanoTime.getAsLong();
-        List<ClientEndPoint> late = new ArrayList<>();
+        List<ClientEndPoint> expired = new ArrayList<>();
         synchronized (this) {
             idle.values().forEach(clients -> {
-                boolean isCrowd = idleCount > CROWD || clients.size() > CROWD_OF_NETWORK;
-                long patienceNanos = isCrowd ? PATIENCE_WITH_CROWDS_NANOS : PATIENCE_NANOS;
+                boolean isUnderLoad = idleCount > HIGH_IDLE_COUNT || clients.size() > HIGH_IDLE_COUNT_PER_NETWORK;
+                long timeoutNanos = isUnderLoad ? IDLE_TIMEOUT_UNDER_LOAD_NANOS : IDLE_TIMEOUT_NANOS;
                 clients.stream()
-                        .filter(client -> now - client.idleNanos > patienceNanos)
-                        .forEach(late::add);
+                        .filter(client -> now - client.idleNanos > timeoutNanos)
+                        .forEach(expired::add);
             });
         }
-        late.forEach(ClientEndPoint::close);
+        expired.forEach(ClientEndPoint::close);
     }
 
     private void addIdle(ClientEndPoint client) {
@@ -153,7 +158,7 @@ final class Connections {
     }
 
     private boolean isIdle(ClientEndPoint client) {
-        return idle.getOrDefault(client.network(), NOBODY).contains(client);
+        return idle.getOrDefault(client.network(), NONE).contains(client);
     }
 
     private void holdHead(ClientEndPoint client, int bytes) {
@@ -161,7 +166,7 @@ final class Connections {
         client.headBytes = bytes;
     }
 
-    /** So many that half of the room is free without them, so that they are not looked for each time. */
+    /** Picks the largest senders until half the header limit is free, so that this search is not repeated often. */
     private List<ClientEndPoint> largestHeads() {
         List<ClientEndPoint> largest = new ArrayList<>();
         List<ClientEndPoint> all = idle.values().stream()
@@ -178,7 +183,7 @@ final class Connections {
         return largest;
     }
 
-    /** Whether it was idle. */
+    /** Returns whether the connection was idle. */
     private boolean removeIdle(ClientEndPoint client) {
         LinkedHashSet<ClientEndPoint> clients = idle.get(client.network());
         if (clients == null || !clients.remove(client)) {
@@ -192,8 +197,8 @@ final class Connections {
         return true;
     }
 
-    /** The one that has been idle for longest, of the network that has the most. */
-    private @Nullable ClientEndPoint eldestOfMost() {
+    /** Returns the longest-idle connection of the network that has the most idle connections. */
+    private @Nullable ClientEndPoint evictionCandidate() {
         return idle.values().stream()
                 .max(Comparator.comparingInt(LinkedHashSet::size))
                 .map(most -> most.iterator().next())

@@ -10,7 +10,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** An entry as a JSON object. */
+/** Encodes a log entry as a JSON object. */
 final class EntryJson {
     private EntryJson() {}
 
@@ -35,7 +35,7 @@ final class EntryJson {
 
     private static void writePayload(JsonGenerator json, byte[] payload) throws IOException {
         try {
-            // A new decoder refuses malformed input, where new String(...) would replace it.
+            // A new decoder rejects malformed input, whereas new String(...) would replace it.
             String text = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(payload))

@@ -13,47 +13,47 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Committed entries from an index on, for one client. What was committed before is read for it alone, piece by piece as it takes them; at
- * the end of the log it shares a {@link Tail} with all others.
+ * Streams committed entries to one client, from a given index. Older entries are read from the log for this client, one
+ * chunk at a time as the client consumes them. At the end of the log, all clients share one {@link SharedTail}.
  */
-final class EntryStream implements Outflow.Source {
+final class EntryStream implements StreamingResponse.Source {
     private static final int PIECE_BYTES = 64 << 10;
 
-    private final Service service;
+    private final ServerContext service;
     private final Log log;
-    private final Tail tail;
+    private final SharedTail tail;
     private final Format format;
 
-    /** Where it ends; {@link Long#MAX_VALUE} for never. */
+    /** The last index to send, or {@link Long#MAX_VALUE} for an endless stream. */
     private final long lastIndex;
 
-    /** Whether it needs what is yet to be committed. */
+    /** Whether the stream includes entries that were not yet committed when it was created. */
     private final boolean isAhead;
 
-    // Set before it begins.
-    private @Nullable Outflow outflow;
+    // Set before the stream starts.
+    private @Nullable StreamingResponse outflow;
 
     // Guarded by this.
     private long next;
-    private boolean isGreeted;
-    private boolean isOver;
+    private boolean hasStarted;
+    private boolean isEnded;
 
-    /** While something is read for this client. */
+    /** Non-null while a chunk is being read for this client. */
     private @Nullable Reader reader;
 
-    /** What was read, and is still to be written. */
-    private byte @Nullable [] piece;
+    /** A chunk that has been read but not yet written. */
+    private byte @Nullable [] chunk;
 
-    /** Of the {@link ReadRoom}, by what was read and the client has not taken yet. */
+    /** Bytes reserved in the {@link ReadBudget} for the chunk that the client has not yet consumed. */
     private long heldBytes;
 
     private @Nullable Throwable failure;
 
     /**
      * @param from the first index
-     * @param last the last index; it may be ahead of the log, and is waited for
+     * @param last the last index; the stream waits for it if it is not yet committed
      */
-    EntryStream(Service service, Tail tail, Format format, long from, long last) {
+    EntryStream(ServerContext service, SharedTail tail, Format format, long from, long last) {
         this.service = service;
         this.log = service.member().log();
         this.tail = tail;
@@ -63,7 +63,7 @@ final class EntryStream implements Outflow.Source {
         this.isAhead = last > log.committed();
     }
 
-    void begin(Outflow to) {
+    void begin(StreamingResponse to) {
         outflow = to;
         if (isAhead) {
             tail.join();
@@ -72,22 +72,22 @@ final class EntryStream implements Outflow.Source {
     }
 
     @Override
-    public synchronized Outflow.@Nullable Piece next() {
+    public synchronized StreamingResponse.@Nullable Piece next() {
         if (reader != null) {
             return null;
         }
-        byte[] read = piece;
+        byte[] read = chunk;
         if (read != null) {
-            piece = null;
-            isGreeted = true;
-            return new Outflow.Piece(ByteBuffer.wrap(read), next > lastIndex);
+            chunk = null;
+            hasStarted = true;
+            return new StreamingResponse.Piece(ByteBuffer.wrap(read), next > lastIndex);
         }
-        letGo();
+        releaseBudget();
         if (failure != null) {
             throw ProblemException.of(failure);
         }
         if (next > lastIndex) {
-            return Outflow.Piece.END;
+            return StreamingResponse.Piece.END;
         }
         List<Line> lines = isAhead ? tail.lines().from(next, lastIndex - next + 1, PIECE_BYTES, outflow()) : null;
         if (lines == null && next <= log.committed()) {
@@ -96,42 +96,42 @@ final class EntryStream implements Outflow.Source {
             return null;
         }
         if (lines == null || lines.isEmpty()) {
-            return greeting();
+            return preamble();
         }
-        isGreeted = true;
+        hasStarted = true;
         next += lines.size();
-        return new Outflow.Piece(Line.joined(lines, format), next > lastIndex);
+        return new StreamingResponse.Piece(Line.joined(lines, format), next > lastIndex);
     }
 
-    /** At the end of the log: the client is to know that it is connected. */
-    private Outflow.@Nullable Piece greeting() {
-        if (isGreeted) {
+    /** Returns the stream's preamble if nothing was sent yet, so that a client with no entries sees it is connected. */
+    private StreamingResponse.@Nullable Piece preamble() {
+        if (hasStarted) {
             return null;
         }
-        isGreeted = true;
-        return Outflow.Piece.of(format.greeting());
+        hasStarted = true;
+        return StreamingResponse.Piece.of(format.preamble());
     }
 
-    private void letGo() {
-        service.reading().giveBack(heldBytes);
+    private void releaseBudget() {
+        service.reading().release(heldBytes);
         heldBytes = 0;
     }
 
-    private Outflow outflow() {
+    private StreamingResponse outflow() {
         return Objects.requireNonNull(outflow);
     }
 
     @Override
     public void ended() {
         synchronized (this) {
-            if (isOver) {
+            if (isEnded) {
                 return;
             }
-            isOver = true;
+            isEnded = true;
             if (reader != null) {
                 reader.end(null);
             }
-            letGo();
+            releaseBudget();
         }
         if (isAhead) {
             tail.lines().forget(outflow());
@@ -139,13 +139,13 @@ final class EntryStream implements Outflow.Source {
         }
     }
 
-    /** Reads one piece of what is committed. Guarded by the stream. */
+    /** Reads one chunk of committed entries. Guarded by the stream's lock. */
     private final class Reader implements Flow.Subscriber<Entry> {
         private final long from;
         private final long until;
-        private final long mostBytes = ReadRoom.mostBytes(log.maxEntryBytes());
-        private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
-        private boolean hasEntered;
+        private final long mostBytes = ReadBudget.maxChunkBytes(log.maxEntryBytes());
+        private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+        private boolean hasReserved;
         private boolean isDone;
         private Flow.@Nullable Subscription subscription;
 
@@ -154,36 +154,37 @@ final class EntryStream implements Outflow.Source {
             this.until = until;
         }
 
-        /** When there is room for it. */
+        /** Starts reading once the read budget has capacity. */
         void begin() {
-            CompletableFuture<Void> entered = service.reading().take(mostBytes);
-            Scheduler.Task patience = service.scheduler()
+            CompletableFuture<Void> reserved = service.reading().reserve(mostBytes);
+            Scheduler.Task timeout = service.scheduler()
                     .schedule(
-                            () -> entered.completeExceptionally(new ProblemException(
+                            () -> reserved.completeExceptionally(new ProblemException(
                                     Problem.OVERLOADED,
-                                    "Too many clients read earlier entries at this member; ask another one.")),
-                            service.limitMs(),
+                                    "Too many clients are reading older entries from this member; try"
+                                            + " another member.")),
+                            service.timeoutMs(),
                             TimeUnit.MILLISECONDS);
-            CompletableFuture<?> unused = entered.whenCompleteAsync(
-                    (nothing, tooLate) -> {
-                        patience.cancel();
-                        enter(tooLate);
+            CompletableFuture<?> unused = reserved.whenCompleteAsync(
+                    (nothing, timedOut) -> {
+                        timeout.cancel();
+                        onReserved(timedOut);
                     },
                     service.executor());
         }
 
-        private void enter(@Nullable Throwable tooLate) {
+        private void onReserved(@Nullable Throwable timedOut) {
             synchronized (EntryStream.this) {
-                hasEntered = tooLate == null;
+                hasReserved = timedOut == null;
                 if (isDone) {
-                    service.reading().giveBack(hasEntered ? mostBytes : 0);
+                    service.reading().release(hasReserved ? mostBytes : 0);
                     return;
                 }
             }
-            if (tooLate == null) {
+            if (timedOut == null) {
                 log.publisher(from, service.executor()).subscribe(this);
             } else {
-                onError(tooLate);
+                onError(timedOut);
             }
         }
 
@@ -206,9 +207,9 @@ final class EntryStream implements Outflow.Source {
                 if (isDone) {
                     return;
                 }
-                format.write(gathered, entry.index(), json);
+                format.write(buffer, entry.index(), json);
                 next = entry.index() + 1;
-                if (next <= until && gathered.size() < ReadRoom.PIECE_BYTES) {
+                if (next <= until && buffer.size() < ReadBudget.PIECE_BYTES) {
                     return;
                 }
                 end(null);
@@ -227,7 +228,7 @@ final class EntryStream implements Outflow.Source {
         @Override
         public void onComplete() {}
 
-        /** What was read is a piece for the client; of the room only that is still taken. */
+        /** Passes the chunk to the stream, and releases the part of the reservation that the chunk does not need. */
         private void end(@Nullable Throwable cause) {
             if (isDone) {
                 return;
@@ -235,13 +236,13 @@ final class EntryStream implements Outflow.Source {
             isDone = true;
             reader = null;
             failure = cause;
-            piece = gathered.size() == 0 ? null : gathered.toByteArray();
+            chunk = buffer.size() == 0 ? null : buffer.toByteArray();
             if (subscription != null) {
                 subscription.cancel();
             }
-            if (hasEntered) {
-                heldBytes = Math.min(mostBytes, gathered.size());
-                service.reading().giveBack(mostBytes - heldBytes);
+            if (hasReserved) {
+                heldBytes = Math.min(mostBytes, buffer.size());
+                service.reading().release(mostBytes - heldBytes);
             }
         }
     }

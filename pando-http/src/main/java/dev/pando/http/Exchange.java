@@ -21,18 +21,18 @@ import org.eclipse.jetty.util.Fields;
 import org.eclipse.jetty.util.Promise;
 import org.jspecify.annotations.Nullable;
 
-/** A request and its response, which is given once: by {@link #answer}, {@link #fail} or {@link #stream}. */
+/** An HTTP request and its response. Respond once, with {@link #respond}, {@link #fail} or {@link #stream}. */
 final class Exchange {
     static final String JSON = "application/json";
     static final String LINES = "application/x-ndjson";
     static final String BYTES = "application/octet-stream";
     static final String EVENTS = "text/event-stream";
 
-    /** Of what has the cluster do something to itself. */
-    private static final int MAX_ORDER_BYTES = 64 << 10;
+    /** Maximum body size of an admin request. */
+    private static final int MAX_ADMIN_BODY_BYTES = 64 << 10;
 
-    /** Of a body that nobody wants. */
-    private static final long MAX_PASSED_OVER_BYTES = 16 << 20;
+    /** Maximum size of a rejected request's body that is read and discarded. */
+    private static final long MAX_DISCARDED_BYTES = 16 << 20;
 
     static final String PROBLEM = "application/problem+json";
 
@@ -45,8 +45,8 @@ final class Exchange {
     private final Fields query;
 
     /**
-     * @param executor of the server; runs what follows on futures
-     * @param parameter the last part of the path, decoded, where the route has one; empty otherwise
+     * @param executor the server's executor, which runs continuations of futures
+     * @param parameter the decoded path parameter, or empty if the route has none
      */
     Exchange(
             Request request,
@@ -77,7 +77,7 @@ final class Exchange {
         return Optional.ofNullable(query.getValue(name));
     }
 
-    /** @throws ProblemException if it is no whole number within the bounds */
+    /** @throws ProblemException if the value is not an integer within the bounds */
     Optional<Long> queryNumber(String name, long min, long max) {
         return query(name).map(text -> number("'" + name + "'", text, min, max));
     }
@@ -85,7 +85,7 @@ final class Exchange {
     boolean queryFlag(String name) {
         String text = query(name).orElse("false");
         if (!text.equals("true") && !text.equals("false")) {
-            throw ProblemException.invalid("'" + name + "' is true or false, not '" + text + "'.");
+            throw ProblemException.invalid("'" + name + "' must be true or false, not '" + text + "'.");
         }
         return text.equals("true");
     }
@@ -97,10 +97,10 @@ final class Exchange {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // said below
+            // Reported below.
         }
         throw ProblemException.invalid(
-                what + " is a whole number from " + min + " to " + max + ", not '" + brief(text) + "'.");
+                what + " must be an integer from " + min + " to " + max + ", not '" + brief(text) + "'.");
     }
 
     static String brief(String text) {
@@ -111,30 +111,31 @@ final class Exchange {
         return Optional.ofNullable(request.getHeaders().get(name));
     }
 
-    /** What the body is, in lower case and without parameters; empty if it was not said. */
+    /** Returns the request's content type in lower case without parameters, or empty if it has none. */
     String contentType() {
         return Guard.contentType(request);
     }
 
-    /** Whether the client asks for Server-Sent Events. */
+    /** Returns whether the client accepts Server-Sent Events. */
     boolean wantsEvents() {
         return request.getHeaders().getValuesList(HttpHeader.ACCEPT).stream().anyMatch(type -> type.startsWith(EVENTS));
     }
 
     /**
-     * What comes of all of the body, which has some of the room until that is known; fails with {@link Problem#TOO_LARGE} if it is larger.
+     * Reads the whole body and passes it to {@code use}. The body counts against the budget until the resulting future
+     * completes. Fails with {@link Problem#TOO_LARGE} if the body is too large.
      *
-     * @param maxBytes that it may have
+     * @param maxBytes the maximum body size
      */
-    <T> CompletableFuture<T> withBody(int maxBytes, BodyRoom room, Function<byte[], CompletableFuture<T>> use) {
+    <T> CompletableFuture<T> withBody(int maxBytes, BodyBudget budget, Function<byte[], CompletableFuture<T>> use) {
         long length = request.getLength();
         if (length > maxBytes) {
             throw tooLarge(maxBytes);
         }
-        BodyRoom.Share share = room.share(length < 0 ? maxBytes : length);
+        BodyBudget.Share share = budget.share(length < 0 ? maxBytes : length);
         return body(maxBytes)
                 .thenCompose(bytes -> {
-                    share.holds(bytes.length);
+                    share.resize(bytes.length);
                     return use.apply(bytes);
                 })
                 .whenComplete((done, failure) -> share.close());
@@ -142,7 +143,7 @@ final class Exchange {
 
     private CompletableFuture<byte[]> body(int maxBytes) {
         CompletableFuture<byte[]> body = new CompletableFuture<>();
-        Content.Source paced = new PacedBody(request, new Pace(nanoTime));
+        Content.Source paced = new RateCheckedBody(request, new MinimumRate(nanoTime));
         Content.Source.asByteArrayAsync(paced, maxBytes, new Promise.Invocable.NonBlocking<>() {
             @Override
             public void succeeded(byte[] bytes) {
@@ -163,39 +164,42 @@ final class Exchange {
         }
         return cause instanceof IllegalStateException
                 ? tooLarge(maxBytes)
-                : ProblemException.invalid("The body broke off: " + cause.getMessage());
+                : ProblemException.invalid("The request body was cut short: " + cause.getMessage());
     }
 
     private static ProblemException tooLarge(int maxBytes) {
-        return new ProblemException(Problem.TOO_LARGE, "The body may have " + maxBytes + " bytes at most.");
+        return new ProblemException(Problem.TOO_LARGE, "The request body exceeds the limit of " + maxBytes + " bytes.");
     }
 
-    /** A body that is a JSON object of these fields at most; none at all is an empty one. */
+    /** Reads the body as a JSON object that may have only the given fields. An empty body is an empty object. */
     CompletableFuture<ObjectNode> jsonBody(String... fields) {
-        return body(MAX_ORDER_BYTES).thenApply(bytes -> {
+        return body(MAX_ADMIN_BODY_BYTES).thenApply(bytes -> {
             ObjectNode object = bytes.length == 0 ? Json.object() : Json.parseObject(bytes);
             object.fieldNames().forEachRemaining(name -> {
                 if (!java.util.List.of(fields).contains(name)) {
                     throw ProblemException.invalid(
-                            "There is no field '" + brief(name) + "' here, only " + String.join(", ", fields) + ".");
+                            "Unknown field '" + brief(name) + "' in the request body; allowed fields: " + String.join(", ", fields) + ".");
                 }
             });
             return object;
         });
     }
 
-    /** Goes on with what a future gives, on a thread of the server; its failure is told as the problem that it is. */
+    /** Continues on a server thread when the future completes. A failure is sent as a problem response. */
     <T> void then(CompletableFuture<T> future, Consumer<T> next) {
         CompletableFuture<?> unused =
-                future.whenCompleteAsync((value, failure) -> goOn(value, failure, next), executor);
+                future.whenCompleteAsync((value, failure) -> continueWith(value, failure, next), executor);
     }
 
-    /** As {@link #then}, on whichever thread completes it, which may be the member's: for what is next to nothing. */
-    <T> void thenAtOnce(CompletableFuture<T> future, Consumer<T> next) {
-        CompletableFuture<?> unused = future.whenComplete((value, failure) -> goOn(value, failure, next));
+    /**
+     * Like {@link #then}, but continues on the thread that completes the future. That may be a member thread, so use
+     * this only for trivial work.
+     */
+    <T> void thenInline(CompletableFuture<T> future, Consumer<T> next) {
+        CompletableFuture<?> unused = future.whenComplete((value, failure) -> continueWith(value, failure, next));
     }
 
-    private <T> void goOn(T value, @Nullable Throwable failure, Consumer<T> next) {
+    private <T> void continueWith(T value, @Nullable Throwable failure, Consumer<T> next) {
         if (failure != null) {
             fail(failure);
             return;
@@ -212,53 +216,53 @@ final class Exchange {
         return this;
     }
 
-    void answer(JsonNode body) {
-        answer(200, JSON, Json.bytes(body));
+    void respond(JsonNode body) {
+        respond(200, JSON, Json.bytes(body));
     }
 
-    void answer(int status, String contentType, byte[] body) {
+    void respond(int status, String contentType, byte[] body) {
         response.setStatus(status);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, contentType);
         response.getHeaders().put(HttpHeader.CONTENT_LENGTH, body.length);
         response.write(true, ByteBuffer.wrap(body), callback);
     }
 
-    void answer(int status, String text) {
-        answer(status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
+    void respond(int status, String text) {
+        respond(status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Without a body. */
-    void answer(int status) {
+    /** Responds without a body. */
+    void respond(int status) {
         response.setStatus(status);
         callback.succeeded();
     }
 
     void fail(Throwable failure) {
         if (response.isCommitted() || failure instanceof IOException) {
-            callback.failed(failure); // there is nobody to tell, or no way
+            callback.failed(failure); // the client is gone, or the response has already started
             return;
         }
         ProblemException problem = ProblemException.of(failure);
-        answer(problem.problem().status(), PROBLEM, Json.bytes(problem.json()));
+        respond(problem.problem().status(), PROBLEM, Json.bytes(problem.json()));
     }
 
     /**
-     * As {@link #fail}, before anything of the body was read. A client that still sends it would not hear the answer, so it is read first,
-     * unless it is very long.
+     * Like {@link #fail}, for a request whose body has not been read. Discards the body first, unless it is very large,
+     * because a client that is still sending would miss the response.
      */
-    void refuse(Throwable failure) {
+    void reject(Throwable failure) {
         long length = request.getLength();
-        if (length <= 0 || length > MAX_PASSED_OVER_BYTES) {
+        if (length <= 0 || length > MAX_DISCARDED_BYTES) {
             fail(failure);
         } else {
             Content.Source.consumeAll(request, Callback.from(() -> fail(failure), callback::failed));
         }
     }
 
-    /** Answers by what comes about, for as long as it does. */
-    Outflow stream(Format format, Outflow.Source source, Followers followers) {
+    /** Creates a streaming response that sends whatever the source produces. */
+    StreamingResponse stream(Format format, StreamingResponse.Source source, ActiveStreams followers) {
         response.setStatus(200);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, format.contentType());
-        return new Outflow(this, response, callback, format, source, followers);
+        return new StreamingResponse(this, response, callback, format, source, followers);
     }
 }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.ByteArrayOutputStream;
 
-/** How objects that come one after the other are written. */
+/** The wire format of a stream of JSON objects. */
 enum Format {
-    /** An object a line. */
+    /** Newline-delimited JSON. */
     LINES(Exchange.LINES) {
         @Override
         void write(ByteArrayOutputStream out, long id, byte[] json) {
@@ -15,17 +15,17 @@ enum Format {
         }
 
         @Override
-        byte[] greeting() {
+        byte[] preamble() {
             return new byte[0];
         }
 
         @Override
-        byte[] pause() {
+        byte[] keepAlive() {
             return BLANK_LINE;
         }
     },
 
-    /** Server-Sent Events, for which JSON without line breaks is fit as it is. */
+    /** Server-Sent Events. JSON without line breaks needs no escaping. */
     EVENTS(Exchange.EVENTS) {
         @Override
         void write(ByteArrayOutputStream out, long id, byte[] json) {
@@ -39,12 +39,12 @@ enum Format {
         }
 
         @Override
-        byte[] greeting() {
+        byte[] preamble() {
             return COMMENT;
         }
 
         @Override
-        byte[] pause() {
+        byte[] keepAlive() {
             return COMMENT;
         }
     };
@@ -67,12 +67,12 @@ enum Format {
         return contentType;
     }
 
-    /** @param id to come back with; 0 for none */
+    /** @param id the event id that the client can resume from, or 0 for none */
     abstract void write(ByteArrayOutputStream out, long id, byte[] json);
 
-    /** What it begins with where there is nothing to tell yet; may be empty, and only the headers are sent then. */
-    abstract byte[] greeting();
+    /** Returns the bytes that open a stream with no data yet. If they are empty, only the headers are sent. */
+    abstract byte[] preamble();
 
-    /** What means nothing, and shows that the connection is there. */
-    abstract byte[] pause();
+    /** Returns the keep-alive bytes, which clients ignore. */
+    abstract byte[] keepAlive();
 }

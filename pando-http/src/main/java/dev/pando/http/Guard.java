@@ -12,44 +12,45 @@ import org.eclipse.jetty.server.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may ask: whoever has the token, or a certificate that the members trust; where there is neither token nor TLS, programs on this
- * machine. Pages of other origins never may, also where a name of theirs leads here (DNS rebinding), and can't show the console in a frame.
+ * Authenticates requests and enforces the same-origin policy. A request needs the token or a trusted certificate. If
+ * neither a token nor TLS is configured, any process on this host is allowed. Pages from other origins are always
+ * rejected, including through DNS rebinding, and cannot embed the console in a frame.
  */
 final class Guard {
     private static final String BEARER = "Bearer ";
 
-    /** For the console: no script or style but its own files, and nothing from or to other hosts. */
+    /** Restricts the console to its own scripts and styles, and forbids traffic to other hosts. */
     private static final String CONTENT_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
                     + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    /** What a page can send to another origin without asking first: none of it is taken. */
+    /** Content types accepted for POST. A page cannot send any of them cross-origin without a CORS preflight. */
     private static final Set<String> TYPES = Set.of(Exchange.JSON, Exchange.LINES, Exchange.BYTES);
 
-    /** A host that no name service was asked for. */
+    /** Matches hosts that need no DNS lookup, and so cannot be rebound. */
     private static final Pattern LITERAL_HOST =
             Pattern.compile("localhost|([0-9]{1,3}\\.){3}[0-9]{1,3}|\\[[0-9a-f:.]+]");
 
     private static final Pattern PORT = Pattern.compile(":[0-9]*$");
 
     private final byte @Nullable [] tokenDigest;
-    private final @Nullable Certificates certificates;
+    private final @Nullable ReloadingTlsContext certificates;
     private final String ownHost;
-    private final WrongTokens wrongTokens;
+    private final InvalidTokenTracker wrongTokens;
 
     /**
-     * @param token null if none is good for anything
+     * @param token null if no token is accepted
      * @param certificates null without TLS
-     * @param ownHost the name that the server was told to listen at; empty for none
+     * @param ownHost the host name in the listen address; empty if there is none
      */
-    Guard(@Nullable String token, @Nullable Certificates certificates, String ownHost, WrongTokens wrongTokens) {
+    Guard(@Nullable String token, @Nullable ReloadingTlsContext certificates, String ownHost, InvalidTokenTracker wrongTokens) {
         this.tokenDigest = token == null ? null : digest(token);
         this.certificates = certificates;
         this.ownHost = ownHost.toLowerCase(Locale.ROOT);
         this.wrongTokens = wrongTokens;
     }
 
-    /** @throws ProblemException if a page of another origin asks, or may ask */
+    /** @throws ProblemException if the request comes, or may come, from a page of another origin */
     void checkOrigin(Request request) {
         String host = request.getHeaders().get(HttpHeader.HOST);
         String named = host == null ? "" : host.toLowerCase(Locale.ROOT);
@@ -58,20 +59,20 @@ final class Guard {
                 && !origin.equalsIgnoreCase("http://" + named)
                 && !origin.equalsIgnoreCase("https://" + named)) {
             throw new ProblemException(
-                    Problem.FOREIGN_PAGE, "A page of " + Exchange.brief(origin) + " can't use this server.");
+                    Problem.FOREIGN_PAGE, "Cross-origin requests from " + Exchange.brief(origin) + " are not allowed.");
         }
         String site = request.getHeaders().get("Sec-Fetch-Site");
         boolean isForeign = "cross-site".equals(site) || "same-site".equals(site);
         if (isForeign && !isLinkToPage(request)) {
-            throw new ProblemException(Problem.FOREIGN_PAGE, "A page of another site can't use this server.");
+            throw new ProblemException(Problem.FOREIGN_PAGE, "Cross-site requests are not allowed.");
         }
         String name = PORT.matcher(named).replaceFirst("");
-        if (isForEverybody()
+        if (isAuthenticationOff()
                 && !LITERAL_HOST.matcher(name).matches()
                 && !(name.equals(ownHost) && !ownHost.isEmpty())) {
             throw new ProblemException(
                     Problem.FOREIGN_PAGE,
-                    "Without a token this server is called localhost, or by its IP address, and not '"
+                    "This server has no token, so the Host header must be localhost or an IP address, not '"
                             + Exchange.brief(name) + "'.");
         }
     }
@@ -82,60 +83,63 @@ final class Guard {
                 && "document".equals(request.getHeaders().get("Sec-Fetch-Dest"));
     }
 
-    private boolean isForEverybody() {
+    private boolean isAuthenticationOff() {
         return tokenDigest == null && certificates == null;
     }
 
-    /** Whether whoever follows something by its certificate may still do so: others may be trusted by now, or it has expired. */
-    boolean mayGoOn(Request request) {
+    /**
+     * Returns whether a streaming request is still authorized. Its certificate may have expired, or the trusted CAs may
+     * have changed.
+     */
+    boolean isStillAuthorized(Request request) {
         return certificates == null || certificates.trusts(request) || hasToken(request);
     }
 
     /**
-     * The right token always counts, however many wrong ones come from the same address.
+     * Authenticates a request. The correct token is always accepted, however many invalid tokens came from its address.
      *
-     * @throws ProblemException if its sender may not ask; {@link Problem#TOO_MANY_REQUESTS} where that is to be told later
+     * @throws ProblemException if authentication fails; the caller delays a {@link Problem#TOO_MANY_REQUESTS} response
      */
     void checkSender(Request request, Response response) {
-        if (isForEverybody() || hasToken(request) || (certificates != null && certificates.trusts(request))) {
+        if (isAuthenticationOff() || hasToken(request) || (certificates != null && certificates.trusts(request))) {
             return;
         }
         if (certificates != null) {
-            // Whoever has renewed its certificate shows the new one when it connects again.
+            // Close the connection, so that a client with a renewed certificate presents it on reconnecting.
             response.getHeaders().put(HttpHeader.CONNECTION, "close");
         }
         if (tokenDigest == null) {
             throw new ProblemException(
                     Problem.TOKEN_NEEDED,
-                    "The connection has no client's certificate, and this server knows no token.");
+                    "A trusted client certificate is required; this server does not accept tokens.");
         }
-        if (given(request) == null) {
+        if (bearerToken(request) == null) {
             response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
-            throw new ProblemException(Problem.TOKEN_NEEDED, "The request has no token.");
+            throw new ProblemException(Problem.TOKEN_NEEDED, "The request has no bearer token.");
         }
         String sender = ClientEndPoint.of(request).network().getHostAddress();
         response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer error=\"invalid_token\"");
         if (wrongTokens.areTooMany(sender)) {
             throw new ProblemException(
-                    Problem.TOO_MANY_REQUESTS, "The token is not the right one, as many before from " + sender + ".");
+                    Problem.TOO_MANY_REQUESTS, "The token is invalid, and too many invalid tokens have come from " + sender + ".");
         }
         wrongTokens.add(sender);
-        throw new ProblemException(Problem.TOKEN_NEEDED, "The token is not the right one.");
+        throw new ProblemException(Problem.TOKEN_NEEDED, "The token is invalid.");
     }
 
     private boolean hasToken(Request request) {
-        String given = given(request);
-        // Digests are of one length, and compared in constant time.
-        return tokenDigest != null && given != null && MessageDigest.isEqual(tokenDigest, digest(given));
+        String bearerToken = bearerToken(request);
+        // Digests have a fixed length, and are compared in constant time.
+        return tokenDigest != null && bearerToken != null && MessageDigest.isEqual(tokenDigest, digest(bearerToken));
     }
 
-    /** Null if there is none. */
-    private static @Nullable String given(Request request) {
+    /** Returns the request's bearer token, or null if it has none. */
+    private static @Nullable String bearerToken(Request request) {
         String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
         return header == null || !header.startsWith(BEARER) ? null : header.substring(BEARER.length());
     }
 
-    /** A page can send forms and plain text to any address; so a POST has to be something else. */
+    /** Rejects a POST of a form or plain text, because any web page can send those to any address. */
     void checkContentType(Request request) {
         if (!request.getMethod().equals("POST") || request.getLength() == 0) {
             return;
@@ -144,7 +148,7 @@ final class Guard {
         if (!TYPES.contains(type)) {
             throw new ProblemException(
                     Problem.UNSUPPORTED_TYPE,
-                    "A POST is " + String.join(", ", TYPES.stream().sorted().toList()) + ", not '"
+                    "The Content-Type of a POST must be one of " + String.join(", ", TYPES.stream().sorted().toList()) + ", not '"
                             + Exchange.brief(type) + "'.");
         }
     }
@@ -167,7 +171,7 @@ final class Guard {
         try {
             return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java has SHA-256.", e);
+            throw new IllegalStateException("SHA-256 is unavailable, although every Java runtime must provide it.", e);
         }
     }
 }

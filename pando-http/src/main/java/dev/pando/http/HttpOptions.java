@@ -9,13 +9,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** How a member is served. Immutable: each method gives changed options back. */
+/** Options for serving a member over HTTP. Immutable: each setter returns a modified copy. */
 public final class HttpOptions {
     private static final int MIN_TOKEN_LENGTH = 16;
     private static final int MAX_TOKEN_LENGTH = 1_000;
 
     static final HttpOptions DEFAULT =
-            new HttpOptions(null, null, null, null, 20_000, Duration.ofSeconds(30), Tuning.USUAL);
+            new HttpOptions(null, null, null, null, 20_000, Duration.ofSeconds(30), Tuning.DEFAULTS);
 
     private final @Nullable String token;
     private final @Nullable TlsOptions tls;
@@ -26,14 +26,14 @@ public final class HttpOptions {
     private final Tuning tuning;
 
     /**
-     * What only tests change.
+     * Settings that only tests change.
      *
-     * @param silence after how long a follower to whom nothing was written hears that the connection is there
-     * @param bodyBytes that all bodies together may have
-     * @param nanoTime by which clients are held to time limits
+     * @param keepAlive how long a stream may be idle before a keep-alive is sent
+     * @param bodyBytes the limit on the total size of buffered request bodies
+     * @param nanoTime the clock for client timeouts
      */
-    record Tuning(Duration silence, long bodyBytes, LongSupplier nanoTime) {
-        static final Tuning USUAL = new Tuning(Duration.ofSeconds(15), 64 << 20, System::nanoTime);
+    record Tuning(Duration keepAlive, long bodyBytes, LongSupplier nanoTime) {
+        static final Tuning DEFAULTS = new Tuning(Duration.ofSeconds(15), 64 << 20, System::nanoTime);
     }
 
     private HttpOptions(
@@ -54,62 +54,68 @@ public final class HttpOptions {
     }
 
     /**
-     * Serves a member until it stops, or {@link HttpServer#close}.
+     * Starts an HTTP server for a member. It runs until the member stops or {@link HttpServer#close} is called.
      *
-     * @param listen the address, {@code host:port}; {@code :port} is loopback. Port 0 takes a free one
-     * @throws StartException if the address can't be used, or is not loopback and neither {@link #token} nor {@link #tls} was given
+     * @param listen the address as {@code host:port}, or {@code :port} for loopback; port 0 picks a free port
+     * @throws StartException if the address cannot be bound, or if it is not loopback and neither {@link #token} nor
+     *     {@link #tls} is set
      */
     public HttpServer start(Member member, String listen) {
         return new HttpServer(member, listen, this);
     }
 
     /**
-     * Whoever asks has to send it, as {@code Authorization: Bearer TOKEN}; without one, and without {@link #tls}, everybody on this machine
-     * may ask, and nobody else. Without TLS it passes in the clear: on a network that strangers see, it is theirs.
+     * Requires clients to send this token as {@code Authorization: Bearer TOKEN}. With neither a token nor
+     * {@link #tls}, the server accepts any process on this host and no others. Without TLS the token is sent in
+     * plaintext, so anyone who can observe the network can steal it.
      *
-     * @param token 16 to 1,000 characters of ASCII without spaces, that nobody can guess
+     * @param token an unguessable string of 16 to 1,000 printable ASCII characters, without spaces
      */
     public HttpOptions token(String token) {
         boolean isVisible = token.chars().allMatch(c -> c > ' ' && c < 127);
         if (token.length() < MIN_TOKEN_LENGTH || token.length() > MAX_TOKEN_LENGTH || !isVisible) {
-            throw new IllegalArgumentException("A token has " + MIN_TOKEN_LENGTH + " to " + MAX_TOKEN_LENGTH
-                    + " ASCII characters and no spaces; this one has " + token.length() + " characters.");
+            throw new IllegalArgumentException("A token must have " + MIN_TOKEN_LENGTH + " to " + MAX_TOKEN_LENGTH
+                    + " printable ASCII characters and no spaces; this one has " + token.length() + " characters.");
         }
         return new HttpOptions(token, tls, map, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
-     * Speaks TLS. Whoever asks needs a certificate of the authorities that these files trust, be it a client's or a member's, or the
-     * {@link #token}, if there is one; so it is on loopback, too. Probes need neither. The files are read again when they change.
+     * Enables HTTPS. Clients, including those on loopback, must then present a client or member certificate signed by a
+     * trusted CA, or send the {@link #token} if one is set. Health probes need neither. The files are reloaded when
+     * they change.
      *
-     * @param files as for {@link dev.pando.RaftOptions#tls}; the same will do
+     * @param files the TLS files, as for {@link dev.pando.RaftOptions#tls}; the member's own can be reused
      */
     public HttpOptions tls(TlsOptions files) {
         return new HttpOptions(token, files, map, metrics, maxFollowers, timeout, tuning);
     }
 
-    /** Serves a map under {@code /map}, that was registered with the member's options. */
+    /** Serves a map at {@code /map}. The map must have been registered with the member's options. */
     public HttpOptions map(ServedMap served) {
         return new HttpOptions(token, tls, served, metrics, maxFollowers, timeout, tuning);
     }
 
-    /** Serves metrics under {@code /metrics}: what it gives each time, in Prometheus' text format. */
+    /** Serves metrics at {@code /metrics}. The supplier is called per request and returns Prometheus text format. */
     public HttpOptions metrics(Supplier<String> scrape) {
         return new HttpOptions(token, tls, map, scrape, maxFollowers, timeout, tuning);
     }
 
-    /** How many clients may follow the log, the map or the status at once: 20,000 by default. */
+    /** Sets the maximum number of clients that stream the log, the map or the status at once. Default: 20,000. */
     public HttpOptions maxFollowers(int count) {
         if (count < 1) {
-            throw new IllegalArgumentException("There may be 1 follower or more, not " + count + ".");
+            throw new IllegalArgumentException("maxFollowers must be at least 1, not " + count + ".");
         }
         return new HttpOptions(token, tls, map, metrics, count, timeout, tuning);
     }
 
-    /** How long an append, or a change or read of the map, may take before its client hears that its outcome is not known: 30 s by default. */
+    /**
+     * Sets the timeout for appends and for map reads and writes. When it expires, the client receives an "outcome
+     * unknown" error. Default: 30 s.
+     */
     public HttpOptions timeout(Duration limit) {
         if (limit.toMillis() < 1) {
-            throw new IllegalArgumentException("A time-out is 1 ms or more.");
+            throw new IllegalArgumentException("The timeout must be at least 1 ms.");
         }
         return new HttpOptions(token, tls, map, metrics, maxFollowers, limit, tuning);
     }
@@ -118,16 +124,16 @@ public final class HttpOptions {
         return new HttpOptions(token, tls, map, metrics, maxFollowers, timeout, changed);
     }
 
-    HttpOptions silence(Duration longest) {
+    HttpOptions keepAlive(Duration longest) {
         return tuning(new Tuning(longest, tuning.bodyBytes(), tuning.nanoTime()));
     }
 
     HttpOptions clock(LongSupplier nanos) {
-        return tuning(new Tuning(tuning.silence(), tuning.bodyBytes(), nanos));
+        return tuning(new Tuning(tuning.keepAlive(), tuning.bodyBytes(), nanos));
     }
 
     HttpOptions bodyBytes(long max) {
-        return tuning(new Tuning(tuning.silence(), max, tuning.nanoTime()));
+        return tuning(new Tuning(tuning.keepAlive(), max, tuning.nanoTime()));
     }
 
     @Nullable String token() {

@@ -27,14 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a member over HTTP, beside whatever else the program does with it: {@code docs/http.md} says what it answers. Ends with the member.
+ * Serves a member's HTTP API and web console. The application can keep using the member directly. The server stops when
+ * the member does. See {@code docs/reference/http.md} for the API.
  *
  * <pre>{@code
  * Member member = Raft.start(":10240");
  * HttpServer server = HttpServer.start(member, ":8080");
  * }</pre>
  *
- * All methods may be called by any thread.
+ * <p>All methods are thread-safe.
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
@@ -43,30 +44,30 @@ public final class HttpServer implements AutoCloseable {
     private static final int MIN_THREADS = 8;
     private static final int MAX_HEADER_BYTES = 16 << 10;
 
-    /** Those that are not followers'. */
+    /** In-flight requests allowed in addition to the limit on streaming clients. */
     private static final int MAX_OTHER_REQUESTS = 1_000;
 
-    /** Whoever connects is looked at soon, however many do. */
+    /** Large enough that a burst of new connections is accepted promptly. */
     private static final int ACCEPT_QUEUE = 1_000;
 
-    /** For a client that neither sends what it began nor takes what it asked for. */
+    /** Timeout for a client that stalls while sending a request or reading a response. */
     private static final long IDLE_MS = 30_000;
 
     private static final long KEEP_ALIVE_MS = 1_000;
     private static final long STOP_MS = 2_000;
 
-    /** When the server stops, for connections on which nothing happens. */
+    /** Timeout for idle connections during shutdown. */
     private static final long SHUTDOWN_IDLE_MS = 50;
 
     private final Server server;
     private final Address address;
 
     /** Null without TLS. */
-    private final @Nullable Certificates certificates;
+    private final @Nullable ReloadingTlsContext certificates;
 
     private final Connections connections;
     private final Guard guard;
-    private final Service service;
+    private final ServerContext service;
     private final Timeline timeline;
     private final List<Route> routes;
 
@@ -75,7 +76,7 @@ public final class HttpServer implements AutoCloseable {
 
     HttpServer(Member member, String listen, HttpOptions options) {
         Address wanted = checked(listen, options);
-        Certificates trusted = options.tls() == null ? null : new Certificates(options.tls());
+        ReloadingTlsContext trusted = options.tls() == null ? null : new ReloadingTlsContext(options.tls());
         this.certificates = trusted;
         String name = "pando-http-" + wanted.port();
         QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
@@ -94,10 +95,10 @@ public final class HttpServer implements AutoCloseable {
                 options.token(),
                 trusted,
                 wanted.host(),
-                new WrongTokens(options.tuning().nanoTime()));
+                new InvalidTokenTracker(options.tuning().nanoTime()));
         server.setHandler(new GracefulHandler(
                 new Router(routes, guard, connections, options.tuning().nanoTime())));
-        server.setErrorHandler(Router::refuse);
+        server.setErrorHandler(Router::reject);
         server.setStopTimeout(STOP_MS);
         this.address = wanted.withPort(start(connector(wanted), listen));
         keepAlive();
@@ -107,20 +108,20 @@ public final class HttpServer implements AutoCloseable {
         CompletableFuture<?> unused = member.closed().whenComplete((done, cause) -> memberStopped());
     }
 
-    private static Service service(Member member, Executor threads, Scheduler scheduler, HttpOptions options) {
-        return new Service(
+    private static ServerContext service(Member member, Executor threads, Scheduler scheduler, HttpOptions options) {
+        return new ServerContext(
                 member,
                 threads,
                 scheduler,
-                new Followers(options.maxFollowers(), options.tuning().silence().toMillis()),
-                new BodyRoom(options.tuning().bodyBytes()),
-                new ReadRoom(),
+                new ActiveStreams(options.maxFollowers(), options.tuning().keepAlive().toMillis()),
+                new BodyBudget(options.tuning().bodyBytes()),
+                new ReadBudget(),
                 options.map(),
                 options.tuning().nanoTime(),
-                new TimeLimits(options.timeout().toMillis()));
+                new RequestTimeouts(options.timeout().toMillis()));
     }
 
-    /** Serves a member with the default options: see {@link HttpOptions#start}. */
+    /** Starts a server with the default options. See {@link HttpOptions#start}. */
     public static HttpServer start(Member member, String listen) {
         return options().start(member, listen);
     }
@@ -129,7 +130,7 @@ public final class HttpServer implements AutoCloseable {
         return HttpOptions.DEFAULT;
     }
 
-    /** Where it listens, with the port that was bound. */
+    /** Returns the listen address, with the port that was actually bound. */
     public String address() {
         return (address.host().isEmpty() ? new Address("localhost", address.port()) : address).toString();
     }
@@ -138,7 +139,7 @@ public final class HttpServer implements AutoCloseable {
         return URI.create((certificates == null ? "http://" : "https://") + address() + "/");
     }
 
-    /** How many clients follow something at the moment. */
+    /** Returns the number of clients that currently have a streaming response open. */
     public int followers() {
         return service.followers().count();
     }
@@ -154,10 +155,11 @@ public final class HttpServer implements AutoCloseable {
                 return address;
             }
             if (options.token() == null) {
-                throw new StartException("Without a token or TLS only this machine may ask: '" + listen
-                        + "' is reached from elsewhere. Give one of them, or listen at :" + address.port() + ".");
+                throw new StartException("Serving HTTP on the non-loopback address '" + listen
+                        + "' requires a token or TLS. Configure one of them, or listen on :" + address.port() + ".");
             }
-            log.warn("HTTP at {} has no TLS: whoever sees the traffic has the token, and with it the cluster.", listen);
+            log.warn("The HTTP server at {} does not use TLS: anyone who can see the traffic can steal the token"
+                    + " and control the cluster.", listen);
         } catch (UnknownHostException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }
@@ -167,8 +169,8 @@ public final class HttpServer implements AutoCloseable {
     private List<Route> routes(HttpOptions options) {
         Optional<MapChanges> changes = options.map()
                 .map(map -> new MapChanges(ReplicatedMap.of(service.member(), map.name()), service.executor()));
-        options.map().ifPresent(map -> map.tell(changes.orElseThrow()));
-        Statuses statuses = new Statuses(service);
+        options.map().ifPresent(map -> map.setListener(changes.orElseThrow()));
+        StatusCache statuses = new StatusCache(service);
         List<Route> all = new ArrayList<>();
         all.addAll(new LogEndpoints(service).routes());
         all.addAll(new SessionEndpoints(service).routes());
@@ -182,9 +184,9 @@ public final class HttpServer implements AutoCloseable {
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(MAX_HEADER_BYTES);
-        // The path is read as it was sent: what is encoded in it is part of a key.
+        // Routing uses the raw path, because encoded characters in it are part of a map key.
         http.setUriCompliance(UriCompliance.UNSAFE);
-        ServerConnector connector = new Port(server, connections, protocols(http));
+        ServerConnector connector = new ClientConnector(server, connections, protocols(http));
         connector.setHost(wanted.host().isEmpty() ? "127.0.0.1" : wanted.host());
         connector.setPort(wanted.port());
         connector.setAcceptQueueSize(ACCEPT_QUEUE);
@@ -198,10 +200,10 @@ public final class HttpServer implements AutoCloseable {
         HttpConnectionFactory plain = new HttpConnectionFactory(http);
         return certificates == null
                 ? new ConnectionFactory[] {plain}
-                : new ConnectionFactory[] {new CountedTls(certificates, plain.getProtocol()), plain};
+                : new ConnectionFactory[] {new CountingTlsFactory(certificates, plain.getProtocol()), plain};
     }
 
-    /** The port that it has got. */
+    /** Starts the server and returns the bound port. */
     private int start(ServerConnector connector, String listen) {
         try {
             server.start();
@@ -209,43 +211,46 @@ public final class HttpServer implements AutoCloseable {
         } catch (Exception e) {
             stop();
             throw new StartException(
-                    "HTTP can't be served at '" + listen + "': " + e.getMessage() + ". Is another program there?", e);
+                    "Cannot start the HTTP server at '" + listen + "': " + e.getMessage() + ". Check whether another process is using the port.", e);
         }
     }
 
     private void keepAlive() {
         service.followers().keepAlive();
         service.followers().recheck(guard);
-        service.limits().giveUpLate();
+        service.limits().failExpired();
         connections.closeIdle();
         service.scheduler().schedule(this::keepAlive, KEEP_ALIVE_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Not on a thread of the server: that would wait for itself. */
+    /** Closes the server on a new thread, because a server thread would wait for itself to stop. */
     private void memberStopped() {
         Thread thread = new Thread(this::close, "pando-http-" + address.port() + "-stop");
         thread.setDaemon(true);
         thread.start();
     }
 
-    /** Ends all that listens and follows, after what was asked before is answered, for 2 s at most. The member goes on. Idempotent. */
+    /**
+     * Stops the server. Ends all streams, and waits up to 2 s for other requests in flight to complete. The member
+     * keeps running. Idempotent.
+     */
     @Override
     public synchronized void close() {
         if (isClosed) {
             return;
         }
         isClosed = true;
-        service.followers().endAll(new ProblemException(Problem.CLOSED, "The server is closed; ask another member."));
+        service.followers().endAll(new ProblemException(Problem.CLOSED, "The server is shutting down; try another member."));
         stop();
     }
 
     private void stop() {
         timeline.close();
-        service.map().ifPresent(map -> map.tell(null));
+        service.map().ifPresent(map -> map.setListener(null));
         try {
             server.stop();
         } catch (Exception e) {
-            log.warn("The HTTP server has not stopped in good order.", e);
+            log.warn("The HTTP server did not shut down gracefully.", e);
         }
     }
 }

@@ -16,9 +16,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 
-/** JSON, as it goes over the wire. */
+/** JSON helpers for requests and responses. */
 final class Json {
-    /** As long as the largest payload in Base64. */
+    /** The length of the largest payload in Base64. */
     private static final int MAX_STRING = LogEntry.MAX_PAYLOAD_BYTES / 3 * 4 + 4;
 
     static final JsonFactory FACTORY = JsonFactory.builder()
@@ -41,24 +41,24 @@ final class Json {
         }
     }
 
-    /** @throws ProblemException if it is no object */
+    /** @throws ProblemException if the bytes are not a JSON object */
     static ObjectNode parseObject(byte[] bytes) {
         try {
             if (bytes.length > 0 && MAPPER.readTree(bytes) instanceof ObjectNode object) {
                 return object;
             }
         } catch (JsonProcessingException e) {
-            throw ProblemException.invalid("The body is no JSON: " + e.getOriginalMessage());
-        } catch (IOException e) { // it is in no Unicode
-            throw ProblemException.invalid("The body is no JSON: " + e.getMessage());
+            throw ProblemException.invalid("The request body is not valid JSON: " + e.getOriginalMessage());
+        } catch (IOException e) { // invalid character encoding
+            throw ProblemException.invalid("The request body is not valid JSON: " + e.getMessage());
         }
-        throw ProblemException.invalid("The body has to be a JSON object, such as {}.");
+        throw ProblemException.invalid("The request body must be a JSON object, such as {}.");
     }
 
-    /** Bytes are a text where they are UTF-8, and Base64 otherwise, under another name. */
+    /** Adds bytes as a string if they are valid UTF-8, and otherwise as Base64 with the name suffix {@code Base64}. */
     static void putBytes(ObjectNode node, String name, byte[] bytes) {
         try {
-            // A new decoder refuses malformed input, where new String(...) would replace it.
+            // A new decoder rejects malformed input, whereas new String(...) would replace it.
             node.put(
                     name,
                     StandardCharsets.UTF_8
@@ -70,7 +70,7 @@ final class Json {
         }
     }
 
-    /** Numbers and records of numbers, as {@link #putKnown} has them. */
+    /** Converts a possibly nested record of numbers to JSON, writing unknown values as {@link #putKnown} does. */
     static ObjectNode known(Record numbers) {
         ObjectNode node = MAPPER.valueToTree(numbers);
         withoutUnknown(node);
@@ -87,7 +87,7 @@ final class Json {
         }
     }
 
-    /** What the library does not know it says by -1, which would be mistaken for a number. */
+    /** Writes null for the library's -1 (unknown), which clients would mistake for a value. */
     static void putKnown(ObjectNode node, String name, long value) {
         if (value < 0) {
             node.putNull(name);

@@ -6,10 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One of many JSON objects that have numbers, written once for all who are told: as an event, which has it as a line in it.
+ * A numbered JSON object, encoded once and shared by all streams. It is stored as a Server-Sent Event, and its
+ * newline-delimited form is a slice of the same bytes.
  *
- * @param event must not change
- * @param json where the object begins in it
+ * @param event the encoded event; must not be modified
+ * @param json the offset of the JSON object in {@code event}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Line(byte[] event, int json) {
@@ -31,7 +32,7 @@ record Line(byte[] event, int json) {
         return event.length;
     }
 
-    /** One after the other; a single one is not copied. */
+    /** Concatenates lines. A single line is returned without copying. */
     static ByteBuffer joined(List<Line> lines, Format format) {
         if (lines.size() == 1) {
             return lines.get(0).in(format);

@@ -15,134 +15,138 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends the lines of a body, as it comes: reads on only as long as little enough is under way, so that a client is as fast as the
- * cluster, and a body may be of any length.
+ * Appends each line of a streaming request body as an entry. Applies back-pressure: reading pauses while too many
+ * appends are in flight, so the client is limited to the cluster's speed and the body can have any length.
  *
- * <p>The body is read by one thread at a time; where payloads stand is told by threads of the member.
+ * <p>One thread at a time reads the body. Append results arrive on the member's threads.
  */
 final class LineAppends {
     private static final int MAX_PENDING = 4_096;
     private static final long MAX_PENDING_BYTES = 2 << 20;
-    private static final long CROWDED_RETRY_MS = 5;
+    private static final long OVERLOAD_RETRY_MS = 5;
 
-    /** Of up to 8 KiB each; then others that send lines have their turn. */
+    /** Chunks (up to 8 KiB each) to read before yielding the thread to other requests. */
     private static final int CHUNKS_IN_A_ROW = 32;
 
     private final Request request;
     private final Log log;
     private final Scheduler scheduler;
     private final Executor executor;
-    private final long limitNanos;
-    private final CompletableFuture<Runs> result = new CompletableFuture<>();
+    private final long timeoutNanos;
+    private final CompletableFuture<IndexRuns> result = new CompletableFuture<>();
 
-    // The reader's.
+    // Accessed only by the thread that reads the body.
     private final LineSplitter lines;
-    private final BodyRoom.Share room;
+    private final BodyBudget.Share reservation;
 
-    /** Of the line that is coming. */
-    private final Pace pace;
+    /** Enforces the minimum transfer rate for the current line. */
+    private final MinimumRate minimumRate;
 
     private long line;
 
-    /** Of the latest line, as long as it is not appended. */
+    /** The latest line's payload, until the member accepts it. */
     private byte @Nullable [] payload;
 
     // Guarded by this.
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
-    private final Runs runs = new Runs();
+    private final IndexRuns runs = new IndexRuns();
     private long pendingBytes;
     private boolean isPaused;
 
-    /** The member has not taken the latest line yet. */
-    private boolean isCrowded;
+    /** The member rejected the latest line as overloaded, and the line awaits a retry. */
+    private boolean isMemberOverloaded;
 
-    /** The latest line is being handed to the member, which may have taken it. */
+    /** The latest line is being submitted, so the member may already have accepted it. */
     private boolean isOffered;
 
     private boolean isAllRead;
 
-    /** A payload was not committed: what follows it does not count. */
+    /** An append failed, so later appends are not counted as committed. */
     private boolean isBroken;
 
-    /** Something is in the log, or may be. */
+    /** At least one entry is, or may be, in the log. */
     private boolean hasEffect;
 
     private @Nullable ProblemException failure;
-    private boolean isOver;
+    private boolean isEnded;
 
-    /** When something was last committed, or was to be appended where nothing else was. */
+    /** When an append last completed, or was submitted with nothing else in flight. */
     private long progressNanos;
 
     private Scheduler.@Nullable Task progressTimer;
 
     private record Pending(CompletableFuture<Appended> where, int bytes) {}
 
-    /** @throws ProblemException if too many bodies are being read */
-    LineAppends(Request request, Service service, int maxLineBytes) {
+    /** @throws ProblemException if the budget for request bodies is exhausted */
+    LineAppends(Request request, ServerContext service, int maxLineBytes) {
         this.request = request;
         this.log = service.member().log();
         this.scheduler = service.scheduler();
         this.executor = service.executor();
-        this.limitNanos = TimeUnit.MILLISECONDS.toNanos(service.limitMs());
+        this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(service.timeoutMs());
         this.lines = new LineSplitter(maxLineBytes);
-        this.room = service.bodies().share(lines.capacity());
-        this.pace = new Pace(service.nanoTime());
+        this.reservation = service.bodies().share(lines.capacity());
+        this.minimumRate = new MinimumRate(service.nanoTime());
     }
 
-    /** Completes when all lines are committed, or one of them can't be, or for the whole time limit none was. */
-    CompletableFuture<Runs> begin() {
-        lookForProgress();
-        executor.execute(this::read); // as long as more comes: the caller has other clients to look after
+    /**
+     * Starts appending. The future completes when all lines are committed, and fails if a line fails or nothing is
+     * committed for a whole timeout period.
+     */
+    CompletableFuture<IndexRuns> begin() {
+        checkProgress();
+        executor.execute(this::read); // reading may take long, and the calling thread serves other clients
         return result;
     }
 
-    private void lookForProgress() {
-        List<Pending> givenUp;
+    private void checkProgress() {
+        List<Pending> abandoned;
         synchronized (this) {
-            boolean isWaiting = !pending.isEmpty() || isCrowded;
-            long leftNanos = isWaiting ? limitNanos - (System.nanoTime() - progressNanos) : limitNanos;
-            if (isOver) {
+            boolean isWaiting = !pending.isEmpty() || isMemberOverloaded;
+            long leftNanos = isWaiting ? timeoutNanos - (System.nanoTime() - progressNanos) : timeoutNanos;
+            if (isEnded) {
                 return;
             }
             if (leftNanos > 0) {
-                progressTimer = scheduler.schedule(this::lookForProgress, leftNanos, TimeUnit.NANOSECONDS);
+                progressTimer = scheduler.schedule(this::checkProgress, leftNanos, TimeUnit.NANOSECONDS);
                 return;
             }
-            failure = outOfTime();
-            givenUp = List.copyOf(pending);
+            failure = timeoutError();
+            abandoned = List.copyOf(pending);
             pending.clear();
         }
-        givenUp.forEach(each -> each.where().cancel(false)); // what was not sent yet never will be
+        abandoned.forEach(each -> each.where().cancel(false)); // appends not yet sent are never sent
         settled();
     }
 
-    /** Says more than what was wrong with a later line, if anything was. */
-    private ProblemException outOfTime() {
-        String limit = "For " + limitNanos / 1_000_000_000 + " s ";
+    /** Builds the timeout error, which takes precedence over an error in a later line. */
+    private ProblemException timeoutError() {
+        String limit = "For " + timeoutNanos / 1_000_000_000 + " s ";
         if (pending.isEmpty() && !isOffered) {
-            return new ProblemException(Problem.OVERLOADED, limit + "the member took nothing more.");
+            return new ProblemException(Problem.OVERLOADED, limit + "the member was too overloaded to accept another entry.");
         }
         return ProblemException.of(new OutcomeUnknownException(
-                limit + "nothing was committed: what was sent may be in the log, or may get there yet."));
+                limit + "nothing was committed. The entries already sent may be in the log, or may still be"
+                        + " committed."));
     }
 
-    /** After a pause, which the client did not make. */
-    private void readOn() {
-        pace.beginAgain();
+    /** Resumes reading after back-pressure. The pause does not count against the client's transfer rate. */
+    private void resumeReading() {
+        minimumRate.restart();
         read();
     }
 
     private void read() {
         int chunks = 0;
         try {
-            while (mayGoOn()) {
+            while (shouldRead()) {
                 if (payload == null) {
                     payload = nextPayload();
                 }
                 if (payload != null) {
                     if (!append(payload)) {
                         scheduler.schedule(
-                                () -> executor.execute(this::readOn), CROWDED_RETRY_MS, TimeUnit.MILLISECONDS);
+                                () -> executor.execute(this::resumeReading), OVERLOAD_RETRY_MS, TimeUnit.MILLISECONDS);
                         return;
                     }
                     payload = null;
@@ -167,11 +171,11 @@ final class LineAppends {
             return null;
         }
         line++;
-        pace.beginAgain();
+        minimumRate.restart();
         return PayloadJson.parse(next);
     }
 
-    /** Takes what has come of the body; false if it has nothing now, or no more. */
+    /** Reads the next chunk of the body. Returns false if none is available yet, or if reading failed. */
     private boolean receive() {
         Content.Chunk next = request.read();
         if (next == null) {
@@ -180,33 +184,33 @@ final class LineAppends {
         }
         if (Content.Chunk.isFailure(next)) {
             allRead(ProblemException.invalid(
-                    "The body broke off: " + next.getFailure().getMessage()));
+                    "The request body was cut short: " + next.getFailure().getMessage()));
             return false;
         }
         try {
-            pace.received(next.remaining());
+            minimumRate.received(next.remaining());
             lines.add(next.getByteBuffer(), next.isLast());
-            room.holds(lines.capacity());
+            reservation.resize(lines.capacity());
         } finally {
             next.release();
         }
         return true;
     }
 
-    /** False if the member takes no more for now. */
+    /** Submits a payload. Returns false if the member is overloaded. */
     private boolean append(byte[] next) {
         synchronized (this) {
             isOffered = true;
         }
         CompletableFuture<Appended> where = log.appendAsync(next);
-        boolean isRefused = where.isCompletedExceptionally() && isOverloaded(where);
+        boolean isRejected = where.isCompletedExceptionally() && isOverloaded(where);
         synchronized (this) {
             isOffered = false;
-            if (pending.isEmpty() && !(isCrowded && isRefused)) {
+            if (pending.isEmpty() && !(isMemberOverloaded && isRejected)) {
                 progressNanos = System.nanoTime();
             }
-            isCrowded = isRefused;
-            if (isRefused) {
+            isMemberOverloaded = isRejected;
+            if (isRejected) {
                 return false;
             }
             pending.add(new Pending(where, next.length));
@@ -221,8 +225,8 @@ final class LineAppends {
                 .join();
     }
 
-    /** Whether to read on; if not, {@link #settled} does so when there is room. */
-    private synchronized boolean mayGoOn() {
+    /** Returns whether to keep reading. After a pause, {@link #settled} resumes reading once there is capacity. */
+    private synchronized boolean shouldRead() {
         if (failure != null) {
             return false;
         }
@@ -238,9 +242,9 @@ final class LineAppends {
         settled();
     }
 
-    /** Takes what is known of the first ones, in order. */
+    /** Collects the completed appends at the head of the queue, in order. */
     private void settled() {
-        boolean isRoomAgain;
+        boolean canResume;
         synchronized (this) {
             for (Pending first = pending.peek(); first != null && first.where().isDone(); first = pending.peek()) {
                 pending.remove();
@@ -248,15 +252,15 @@ final class LineAppends {
                 take(first.where());
                 progressNanos = System.nanoTime();
             }
-            isRoomAgain = isPaused && pending.size() <= MAX_PENDING / 2 && pendingBytes <= MAX_PENDING_BYTES / 2;
-            isPaused &= !isRoomAgain;
-            if (isOver || !pending.isEmpty() || !(isAllRead || failure != null)) {
-                if (isRoomAgain) {
-                    executor.execute(this::readOn);
+            canResume = isPaused && pending.size() <= MAX_PENDING / 2 && pendingBytes <= MAX_PENDING_BYTES / 2;
+            isPaused &= !canResume;
+            if (isEnded || !pending.isEmpty() || !(isAllRead || failure != null)) {
+                if (canResume) {
+                    executor.execute(this::resumeReading);
                 }
                 return;
             }
-            isOver = true;
+            isEnded = true;
         }
         end();
     }
@@ -278,16 +282,16 @@ final class LineAppends {
         }
     }
 
-    /** Once. */
+    /** Completes the result. Called once. */
     private void end() {
         ProblemException why;
         synchronized (this) {
             if (progressTimer != null) {
                 progressTimer.cancel();
             }
-            why = failure == null || !hasEffect ? failure : failure.afterAnEffect();
+            why = failure == null || !hasEffect ? failure : failure.withPossibleEffect();
         }
-        room.close();
+        reservation.close();
         if (why == null) {
             result.complete(runs);
         } else {

@@ -4,22 +4,24 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The lines of a body that comes in pieces. What follows the last newline is a line, if it is not empty. For one thread at a time. */
+/**
+ * Splits a body that arrives in chunks into lines. Any bytes after the last newline form a final line. Not thread-safe.
+ */
 final class LineSplitter {
     private static final int FIRST_CAPACITY = 8 << 10;
 
-    /** What a long line has needed is not kept for short ones. */
+    /** A buffer that grew past this size for a long line is replaced once it is empty. */
     private static final int MAX_IDLE_CAPACITY = 64 << 10;
 
     private final int maxBytes;
     private byte[] buffer = new byte[FIRST_CAPACITY];
 
-    /** What was not given out yet is from here to {@link #end}. */
+    /** Start of the unconsumed bytes, which extend to {@link #end}. */
     private int begin;
 
     private int end;
 
-    /** Up to here there is no newline. */
+    /** The unconsumed bytes before this position contain no newline. */
     private int searched;
 
     private boolean isLast;
@@ -28,7 +30,7 @@ final class LineSplitter {
         this.maxBytes = maxBytes;
     }
 
-    /** How many bytes it takes. */
+    /** Returns the buffer's size in bytes. */
     int capacity() {
         return buffer.length;
     }
@@ -42,14 +44,14 @@ final class LineSplitter {
             searched = 0;
         }
         if (end + more > buffer.length) {
-            makeRoom(more);
+            ensureCapacity(more);
         }
         bytes.get(buffer, end, more);
         end += more;
         isLast = last;
     }
 
-    private void makeRoom(int more) {
+    private void ensureCapacity(int more) {
         int held = end - begin;
         byte[] from = buffer;
         if (held + more > buffer.length) {
@@ -62,19 +64,19 @@ final class LineSplitter {
     }
 
     /**
-     * The next line, without its newline; null if it is not all there.
+     * Returns the next line without its newline, or null if it is incomplete.
      *
-     * @throws ProblemException if it is too long
+     * @throws ProblemException if the line is too long
      */
     byte @Nullable [] next() {
         while (searched < end && buffer[searched] != '\n') {
             searched++;
         }
-        boolean isWhole = searched < end || (isLast && begin < end);
+        boolean isComplete = searched < end || (isLast && begin < end);
         if (searched - begin > maxBytes) {
-            throw new ProblemException(Problem.TOO_LARGE, "A line may have " + maxBytes + " bytes at most.");
+            throw new ProblemException(Problem.TOO_LARGE, "A line exceeds the limit of " + maxBytes + " bytes.");
         }
-        if (!isWhole) {
+        if (!isComplete) {
             return null;
         }
         byte[] line = Arrays.copyOfRange(buffer, begin, searched);
@@ -83,7 +85,7 @@ final class LineSplitter {
         return line;
     }
 
-    /** Whether nothing more will come. */
+    /** Returns whether the body has ended and all its lines were consumed. */
     boolean isAtEnd() {
         return isLast && begin == end;
     }

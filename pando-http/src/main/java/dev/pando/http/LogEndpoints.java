@@ -10,22 +10,22 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Appending to the log, and reading it. */
+/** The {@code /log} endpoints, which append to the log and read from it. */
 final class LogEndpoints {
-    /** Of many payloads that are numbered. */
+    /** Maximum size of a multi-line body that has an {@code Idempotency-Key}. */
     private static final int MAX_NUMBERED_BODY = 16 << 20;
 
-    private final Service service;
+    private final ServerContext service;
     private final Log log;
-    private final Tail tail;
+    private final SharedTail tail;
 
-    /** Of a payload in JSON: in Base64 any has room, and any text in which not too much is escaped. */
+    /** Maximum size of a JSON-encoded payload. Fits any payload in Base64, and any text without heavy escaping. */
     private final int maxJsonBytes;
 
-    LogEndpoints(Service service) {
+    LogEndpoints(ServerContext service) {
         this.service = service;
         this.log = service.member().log();
-        this.tail = new Tail(log, service.executor());
+        this.tail = new SharedTail(log, service.executor());
         this.maxJsonBytes = 2 * log.maxEntryBytes() + 1_024;
     }
 
@@ -38,7 +38,8 @@ final class LogEndpoints {
     private void append(Exchange exchange) {
         if (service.map().isPresent()) {
             throw new ProblemException(
-                    Problem.NOT_SERVED, "The log belongs to the map: use /map. Nothing else is appended to it.");
+                    Problem.NOT_SERVED, "This cluster runs a replicated map, so direct appends to the log are not allowed."
+                            + " Use /map.");
         }
         Optional<SessionEndpoints.Numbered> numbered = SessionEndpoints.numbered(exchange, service.member());
         boolean isMany = exchange.contentType().equals(Exchange.LINES);
@@ -46,11 +47,11 @@ final class LogEndpoints {
             appendNumbered(exchange, numbered.get(), isMany);
         } else if (isMany) {
             LineAppends appends = new LineAppends(exchange.request(), service, maxJsonBytes);
-            exchange.then(appends.begin(), runs -> exchange.answer(runs.json()));
+            exchange.then(appends.begin(), runs -> exchange.respond(runs.json()));
         } else {
-            exchange.thenAtOnce(
+            exchange.thenInline(
                     withPayload(exchange, payload -> service.within(log.appendAsync(payload))),
-                    where -> exchange.answer(json(where)));
+                    where -> exchange.respond(json(where)));
         }
     }
 
@@ -64,7 +65,10 @@ final class LogEndpoints {
         return Json.object().put("index", where.index()).put("term", where.term());
     }
 
-    /** All of it is read first: what has a number must be the same each time. It has its room until all of it is answered. */
+    /**
+     * Appends a request that has an {@code Idempotency-Key}. Reads the whole body first, because every retry must
+     * append the same payloads. The body counts against the budget until all its appends complete.
+     */
     private void appendNumbered(Exchange exchange, SessionEndpoints.Numbered numbered, boolean isMany) {
         Function<List<byte[]>, CompletableFuture<List<Appended>>> append =
                 payloads -> numbered.session().append(numbered.number(), payloads);
@@ -72,9 +76,9 @@ final class LogEndpoints {
                 ? exchange.withBody(MAX_NUMBERED_BODY, service.bodies(), body -> append.apply(lines(body)))
                 : withPayload(exchange, payload -> append.apply(List.of(payload)));
         exchange.then(appended, where -> {
-            Runs runs = new Runs();
+            IndexRuns runs = new IndexRuns();
             where.forEach(runs::add);
-            exchange.answer(isMany ? runs.json() : json(where.get(0)));
+            exchange.respond(isMany ? runs.json() : json(where.get(0)));
         });
     }
 
@@ -94,7 +98,7 @@ final class LogEndpoints {
             read(exchange, log.committed(), true);
             return;
         }
-        // The leader knows of all that was acknowledged to anybody; where none answers, it is what this member knows.
+        // The leader's commit index covers every acknowledged append. Without a leader, this member's is used.
         exchange.then(
                 service.member().clusterStatus(),
                 status -> read(exchange, Math.max(status.commitIndex(), log.committed()), false));
@@ -119,7 +123,7 @@ final class LogEndpoints {
         Optional<Long> from = exchange.queryNumber("from", 1, Long.MAX_VALUE);
         Optional<Long> last = exchange.queryNumber("last", 0, Long.MAX_VALUE);
         if (from.isPresent() && last.isPresent()) {
-            throw ProblemException.invalid("Say 'from' or 'last', not both.");
+            throw ProblemException.invalid("Give either 'from' or 'last', not both.");
         }
         return last.map(count -> Math.max(1, committed - count + 1))
                 .or(() -> from)

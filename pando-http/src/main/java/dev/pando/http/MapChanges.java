@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Tells those who watch a map what changes in it. The machine only says which keys have changed; what they have is read afterwards, one
- * round after the other, so that everybody hears of the latest value last, and of those in between only as far as there is time.
+ * Notifies map watchers of changes. The state machine reports only which keys changed. Their values are read
+ * afterwards, in sequential rounds, so every watcher receives the latest value last but may skip intermediate values.
  * Thread-safe.
  */
 final class MapChanges {
@@ -25,10 +25,10 @@ final class MapChanges {
     private final Executor executor;
 
     // Guarded by this.
-    private final Map<String, Set<MapWatcher>> ofKeys = new HashMap<>();
-    private final Set<MapWatcher> ofPrefixes = new LinkedHashSet<>();
+    private final Map<String, Set<MapWatcher>> keyWatchers = new HashMap<>();
+    private final Set<MapWatcher> prefixWatchers = new LinkedHashSet<>();
 
-    /** What is to be read, and whether it has changed: otherwise somebody has only begun to watch it. */
+    /** Keys to read in the next round: true if the key changed, false if only its current value is needed. */
     private Map<String, Boolean> due = new LinkedHashMap<>();
 
     private boolean isReading;
@@ -38,14 +38,14 @@ final class MapChanges {
         this.executor = executor;
     }
 
-    /** @param watcher hears at once what its key has, if it watches one */
+    /** @param watcher immediately receives the current value if it watches a single key */
     void add(MapWatcher watcher) {
         synchronized (this) {
             if (watcher.isOfPrefix()) {
-                ofPrefixes.add(watcher);
+                prefixWatchers.add(watcher);
                 return;
             }
-            ofKeys.computeIfAbsent(watcher.watched(), key -> new LinkedHashSet<>())
+            keyWatchers.computeIfAbsent(watcher.watched(), key -> new LinkedHashSet<>())
                     .add(watcher);
             due.putIfAbsent(watcher.watched(), false);
         }
@@ -53,17 +53,17 @@ final class MapChanges {
     }
 
     synchronized void remove(MapWatcher watcher) {
-        ofPrefixes.remove(watcher);
-        ofKeys.computeIfPresent(watcher.watched(), (key, watchers) -> {
+        prefixWatchers.remove(watcher);
+        keyWatchers.computeIfPresent(watcher.watched(), (key, watchers) -> {
             watchers.remove(watcher);
             return watchers.isEmpty() ? null : watchers;
         });
     }
 
-    /** Called by the machines' thread: a few lookups, and nothing where nobody watches. */
+    /** Records a change. Runs on the state machine thread, so it does only a few lookups and ignores unwatched keys. */
     void changed(String key) {
         synchronized (this) {
-            if (ofPrefixes.isEmpty() && !ofKeys.containsKey(key)) {
+            if (prefixWatchers.isEmpty() && !keyWatchers.containsKey(key)) {
                 return;
             }
             due.put(key, true);
@@ -71,14 +71,14 @@ final class MapChanges {
         read();
     }
 
-    /** A snapshot has taken the place of all that there was. */
+    /** Called when an installed snapshot has replaced the whole map. */
     void replaced() {
         List<MapWatcher> overtaken;
         synchronized (this) {
-            ofKeys.keySet().forEach(key -> due.putIfAbsent(key, false));
-            overtaken = List.copyOf(ofPrefixes);
+            keyWatchers.keySet().forEach(key -> due.putIfAbsent(key, false));
+            overtaken = List.copyOf(prefixWatchers);
         }
-        executor.execute(() -> overtaken.forEach(MapWatcher::overtaken));
+        executor.execute(() -> overtaken.forEach(MapWatcher::snapshotInstalled));
         read();
     }
 
@@ -100,29 +100,29 @@ final class MapChanges {
         }
         List<CompletableFuture<?>> reads = new ArrayList<>();
         round.forEach((key, isChange) -> reads.add(
-                map.getAsync(key, Consistency.LOCAL).thenAcceptAsync(value -> tell(key, value, isChange), executor)));
+                map.getAsync(key, Consistency.LOCAL).thenAcceptAsync(value -> notifyWatchers(key, value, isChange), executor)));
         CompletableFuture<?> unused = CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
                     synchronized (this) {
                         isReading = false;
                     }
                     if (failure == null) {
-                        read(); // what has changed meanwhile
-                    } // otherwise the machines have stopped, or the member: nothing changes any more
+                        read(); // keys that changed during this round
+                    } // On failure the state machines or the member have stopped, so no more changes follow.
                 });
     }
 
-    private void tell(String key, Optional<MapValue> value, boolean isChange) {
+    private void notifyWatchers(String key, Optional<MapValue> value, boolean isChange) {
         long version = value.map(MapValue::version).orElse(0L);
         byte[] json = Json.bytes(json(key, value));
-        List<MapWatcher> told;
+        List<MapWatcher> recipients;
         synchronized (this) {
-            told = new ArrayList<>(ofKeys.getOrDefault(key, Set.of()));
+            recipients = new ArrayList<>(keyWatchers.getOrDefault(key, Set.of()));
             if (isChange) {
-                told.addAll(ofPrefixes);
+                recipients.addAll(prefixWatchers);
             }
         }
-        told.forEach(watcher -> watcher.changed(key, version, json));
+        recipients.forEach(watcher -> watcher.changed(key, version, json));
     }
 
     private static ObjectNode json(String key, Optional<MapValue> value) {

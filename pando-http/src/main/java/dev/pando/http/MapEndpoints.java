@@ -12,17 +12,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Values of the ready map, if the member has one. */
+/** The {@code /map} endpoints, which are available if the member runs a replicated map. */
 final class MapEndpoints {
     private static final Pattern VERSION = Pattern.compile("\"([0-9]{1,18})\"");
     private static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
     private static final long ANY = -1;
     private static final long NONE = 0;
 
-    private final Service service;
+    private final ServerContext service;
     private final Optional<MapChanges> changes;
 
-    MapEndpoints(Service service, Optional<MapChanges> changes) {
+    MapEndpoints(ServerContext service, Optional<MapChanges> changes) {
         this.service = service;
         this.changes = changes;
     }
@@ -38,14 +38,14 @@ final class MapEndpoints {
     private ServedMap served() {
         return service.map()
                 .orElseThrow(() -> new ProblemException(
-                        Problem.NOT_SERVED, "This cluster has no map: the log belongs to whoever appends to it."));
+                        Problem.NOT_SERVED, "This cluster was started without a map. Use /log."));
     }
 
     private ReplicatedMap map() {
         return ReplicatedMap.of(service.member(), served().name());
     }
 
-    /** The same, for a change that may be numbered. */
+    /** Returns the map for a write, bound to the request's session if it has an {@code Idempotency-Key}. */
     private ReplicatedMap map(Exchange exchange) {
         return SessionEndpoints.numbered(exchange, service.member())
                 .map(numbered -> ReplicatedMap.of(numbered.session(), numbered.number(), served().name()))
@@ -59,12 +59,12 @@ final class MapEndpoints {
             return;
         }
         if (exchange.query("prefix").isPresent()) {
-            throw ProblemException.invalid("'prefix' is for those who watch, with Accept: " + Exchange.EVENTS + ".");
+            throw ProblemException.invalid("'prefix' applies only to watch requests, which need Accept: " + Exchange.EVENTS + ".");
         }
         String name = served().name();
         exchange.then(
                 service.within(map.sizeAsync(Consistency.LINEARIZABLE)),
-                size -> exchange.answer(Json.object().put("name", name).put("size", size)));
+                size -> exchange.respond(Json.object().put("name", name).put("size", size)));
     }
 
     private void watch(Exchange exchange, String watched, boolean isPrefix) {
@@ -79,7 +79,7 @@ final class MapEndpoints {
         ReplicatedMap map = map();
         String key = exchange.parameter();
         if (exchange.wantsEvents()) {
-            // Afterwards this member knows of all that was acknowledged before, and begins with nothing older.
+            // A linearizable read first, so that the watch starts no earlier than the last acknowledged write.
             exchange.then(
                     service.within(map.getAsync(key, Consistency.LINEARIZABLE)), now -> watch(exchange, key, false));
             return;
@@ -89,9 +89,9 @@ final class MapEndpoints {
             MapValue value = found.orElseThrow(() -> noValue(key));
             exchange.header("ETag", tag(value.version()));
             if (exchange.header("If-None-Match").equals(Optional.of(tag(value.version())))) {
-                exchange.answer(304);
+                exchange.respond(304);
             } else {
-                exchange.answer(200, Exchange.BYTES, value.bytes());
+                exchange.respond(200, Exchange.BYTES, value.bytes());
             }
         });
     }
@@ -103,7 +103,7 @@ final class MapEndpoints {
             }
         }
         throw ProblemException.invalid(
-                "'consistency' is linearizable, lease or local, not '" + Exchange.brief(name) + "'.");
+                "'consistency' must be linearizable, lease or local, not '" + Exchange.brief(name) + "'.");
     }
 
     private void put(Exchange exchange) {
@@ -119,7 +119,7 @@ final class MapEndpoints {
             long version = checked(key, done).version();
             exchange.header("ETag", tag(version));
             ObjectNode answer = Json.object();
-            exchange.answer(answer.put("key", key).put("version", version));
+            exchange.respond(answer.put("key", key).put("version", version));
         });
     }
 
@@ -143,13 +143,13 @@ final class MapEndpoints {
                 if (!was) {
                     throw noValue(key);
                 }
-                exchange.answer(204);
+                exchange.respond(204);
             });
             return;
         }
         exchange.then(service.within(map.removeAsync(key, expected)), done -> {
             checked(key, done);
-            exchange.answer(204);
+            exchange.respond(204);
         });
     }
 
@@ -170,13 +170,13 @@ final class MapEndpoints {
         return new ProblemException(Problem.NO_VALUE, "'" + Exchange.brief(key) + "' has no value.");
     }
 
-    /** The version that the key must have for a change; {@link #ANY} or {@link #NONE}. */
+    /** Returns the version that a conditional write expects, or {@link #ANY} or {@link #NONE}. */
     private static long expected(Exchange exchange) {
         Optional<String> match = exchange.header("If-Match");
         Optional<String> noneMatch = exchange.header("If-None-Match");
         if (noneMatch.isPresent()) {
             if (match.isPresent() || !noneMatch.get().equals("*")) {
-                throw ProblemException.invalid("A change takes 'If-None-Match: *', or 'If-Match' with one version.");
+                throw ProblemException.invalid("A conditional write takes either 'If-None-Match: *' or 'If-Match' with one version.");
             }
             return NONE;
         }
@@ -187,7 +187,7 @@ final class MapEndpoints {
         Matcher matcher = VERSION.matcher(tag.strip());
         if (!matcher.matches()) {
             throw ProblemException.invalid(
-                    "'If-Match' is one version as an ETag gives it, such as \"4\", not " + Exchange.brief(tag) + ".");
+                    "'If-Match' must be one quoted version from an ETag, such as \"4\", not " + Exchange.brief(tag) + ".");
         }
         return Long.parseLong(matcher.group(1));
     }

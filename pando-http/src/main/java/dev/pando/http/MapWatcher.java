@@ -6,38 +6,38 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What changes in a map, to one client: where it is slow, the latest of each key. */
-final class MapWatcher implements Outflow.Source {
+/** Streams map changes to one client. A slow client receives only the latest value of each key. */
+final class MapWatcher implements StreamingResponse.Source {
     private static final int MAX_KEYS = 10_000;
     private static final long MAX_BYTES = 16 << 20;
 
-    /** More is written only when the client has taken that: all together would be held twice for each slow one. */
+    /** Changes are written in chunks of this size. Writing all at once would double the memory held per slow client. */
     static final int PIECE_BYTES = 64 << 10;
 
     private final MapChanges changes;
     private final String watched;
     private final boolean isOfPrefix;
-    private @Nullable Outflow outflow;
+    private @Nullable StreamingResponse outflow;
 
     // Guarded by this.
 
-    /** What the client is to hear, by key. */
+    /** Changes not yet sent, by key. */
     private final Map<String, Change> pending = new LinkedHashMap<>();
 
     private long pendingBytes;
     private @Nullable ProblemException failure;
 
-    /** Of the one key that is watched, as the client knows it; says nothing for a prefix. */
+    /** The version of the watched key that the client knows. Unused for a prefix watch. */
     private long knownVersion;
 
-    private boolean isGreeted;
+    private boolean hasStarted;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Change(long version, byte[] json) {}
 
     /**
-     * @param watched a key, or what keys begin with
-     * @param knownVersion that the client has seen; -1 for none
+     * @param watched a key, or a key prefix
+     * @param knownVersion the version that the client last saw, or -1 for none
      */
     MapWatcher(MapChanges changes, String watched, boolean isOfPrefix, long knownVersion) {
         this.changes = changes;
@@ -46,7 +46,7 @@ final class MapWatcher implements Outflow.Source {
         this.knownVersion = knownVersion;
     }
 
-    void begin(Outflow to) {
+    void begin(StreamingResponse to) {
         outflow = to;
         changes.add(this);
         to.begin();
@@ -60,11 +60,11 @@ final class MapWatcher implements Outflow.Source {
         return isOfPrefix;
     }
 
-    /** @param version 0 if it has no value any more */
+    /** @param version 0 if the key has no value */
     void changed(String key, long version, byte[] json) {
         synchronized (this) {
-            boolean isNews = isOfPrefix ? key.startsWith(watched) : version != knownVersion;
-            if (!isNews || failure != null) {
+            boolean isRelevant = isOfPrefix ? key.startsWith(watched) : version != knownVersion;
+            if (!isRelevant || failure != null) {
                 return;
             }
             knownVersion = version;
@@ -74,34 +74,36 @@ final class MapWatcher implements Outflow.Source {
             if (pending.size() > MAX_KEYS || (pendingBytes > MAX_BYTES && pending.size() > 1)) {
                 failure = new ProblemException(
                         Problem.OVERLOADED,
-                        "The client was too slow for what changes: read what you need, and watch again.");
+                        "The client was too slow to keep up with the changes. Read the keys you need,"
+                                + " then watch again.");
                 pending.clear();
             }
         }
         outflow().iterate();
     }
 
-    /** The member has got a snapshot in place of what there was: nobody knows what has changed. */
-    void overtaken() {
+    /** Ends the watch because the member installed a snapshot, so the individual changes are unknown. */
+    void snapshotInstalled() {
         synchronized (this) {
             failure = new ProblemException(
                     Problem.COMPACTED,
-                    "The member has got all values anew, from a snapshot: read what you need, and watch again.");
+                    "The member installed a snapshot, so changes may have been missed. Read the keys"
+                            + " you need, then watch again.");
         }
         outflow().iterate();
     }
 
     @Override
-    public synchronized Outflow.@Nullable Piece next() {
+    public synchronized StreamingResponse.@Nullable Piece next() {
         if (failure != null) {
             throw failure;
         }
-        if (pending.isEmpty() && (isGreeted || !isOfPrefix)) {
+        if (pending.isEmpty() && (hasStarted || !isOfPrefix)) {
             return null;
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         if (pending.isEmpty()) {
-            out.writeBytes(Format.EVENTS.greeting());
+            out.writeBytes(Format.EVENTS.preamble());
         }
         Iterator<Change> rest = pending.values().iterator();
         while (rest.hasNext() && out.size() < PIECE_BYTES) {
@@ -110,8 +112,8 @@ final class MapWatcher implements Outflow.Source {
             pendingBytes -= change.json().length;
             rest.remove();
         }
-        isGreeted = true;
-        return Outflow.Piece.of(out.toByteArray());
+        hasStarted = true;
+        return StreamingResponse.Piece.of(out.toByteArray());
     }
 
     @Override
@@ -119,7 +121,7 @@ final class MapWatcher implements Outflow.Source {
         changes.remove(this);
     }
 
-    private Outflow outflow() {
+    private StreamingResponse outflow() {
         return java.util.Objects.requireNonNull(outflow);
     }
 }

@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** How the cluster is doing, who belongs to it, and changing that. */
+/** The endpoints for cluster status, events, membership changes and leadership transfer. */
 final class MemberEndpoints {
     private static final long MIN_EVERY_MS = 250;
     private static final long MAX_EVERY_MS = 60_000;
 
-    private final Service service;
+    private final ServerContext service;
     private final Member member;
-    private final Statuses statuses;
+    private final StatusCache statuses;
     private final Timeline timeline;
 
-    MemberEndpoints(Service service, Statuses statuses, Timeline timeline) {
+    MemberEndpoints(ServerContext service, StatusCache statuses, Timeline timeline) {
         this.service = service;
         this.member = service.member();
         this.statuses = statuses;
@@ -45,13 +45,13 @@ final class MemberEndpoints {
         if (exchange.wantsEvents()) {
             long everyMs =
                     exchange.queryNumber("everyMs", MIN_EVERY_MS, MAX_EVERY_MS).orElse(1_000L);
-            Statuses.Watch watch = statuses.new Watch(Format.EVENTS, everyMs);
+            StatusCache.Watch watch = statuses.new Watch(Format.EVENTS, everyMs);
             watch.begin(exchange.stream(Format.EVENTS, watch, service.followers()));
         } else if (exchange.queryFlag("local")) {
-            exchange.answer(StatusJson.status(
+            exchange.respond(StatusJson.status(
                     member.status(), member.self().id(), member.log().syncs()));
         } else {
-            exchange.then(statuses.ask(), status -> exchange.answer(200, Exchange.JSON, status));
+            exchange.then(statuses.fetchJson(), status -> exchange.respond(200, Exchange.JSON, status));
         }
     }
 
@@ -65,12 +65,12 @@ final class MemberEndpoints {
     }
 
     private void members(Exchange exchange) {
-        exchange.then(member.clusterStatus(), status -> exchange.answer(StatusJson.members(status)));
+        exchange.then(member.clusterStatus(), status -> exchange.respond(StatusJson.members(status)));
     }
 
     private void member(Exchange exchange) {
         MemberId id = id(exchange.parameter());
-        exchange.then(member.clusterStatus(), status -> exchange.answer(StatusJson.member(find(status, id))));
+        exchange.then(member.clusterStatus(), status -> exchange.respond(StatusJson.member(find(status, id))));
     }
 
     private static MemberStatus find(Status status, MemberId id) {
@@ -80,11 +80,11 @@ final class MemberEndpoints {
                 .orElseThrow(() -> new ProblemException(Problem.NOT_FOUND, "There is no member " + id + "."));
     }
 
-    /** Who is not there is removed already. */
+    /** Removes a member. Succeeds if the member is already absent. */
     private void remove(Exchange exchange) {
         MemberId id = id(exchange.parameter());
         CompletableFuture<Void> removed = id.equals(member.self().id()) ? member.leaveAsync() : member.removeAsync(id);
-        exchange.then(removed, done -> exchange.answer(204));
+        exchange.then(removed, done -> exchange.respond(204));
     }
 
     private void reconfigure(Exchange exchange) {
@@ -92,7 +92,7 @@ final class MemberEndpoints {
                         "promote", "demote", "remove", "ifRosterIndex", "force")
                 .thenCompose(body -> member.reconfigureAsync(reconfiguration(body)))
                 .thenCompose(done -> member.clusterStatus());
-        exchange.then(afterwards, status -> exchange.answer(StatusJson.members(status)));
+        exchange.then(afterwards, status -> exchange.respond(StatusJson.members(status)));
     }
 
     private static Reconfiguration reconfiguration(ObjectNode body) {
@@ -101,17 +101,17 @@ final class MemberEndpoints {
         add(changes, body, "demote", Change.Demote::new);
         add(changes, body, "remove", Change.Remove::new);
         if (changes.isEmpty()) {
-            throw ProblemException.invalid("Say what is to change: 'promote', 'demote' or 'remove' lists members.");
+            throw ProblemException.invalid("Nothing to change: list at least one member in 'promote', 'demote' or 'remove'.");
         }
         Reconfiguration wanted = Reconfiguration.of(changes.toArray(Change[]::new));
         JsonNode index = body.get("ifRosterIndex");
         if (index != null
                 && !(index.canConvertToExactIntegral() && index.canConvertToLong() && index.longValue() >= 0)) {
-            throw ProblemException.invalid("'ifRosterIndex' is a whole number from 0 to 2^63 - 1.");
+            throw ProblemException.invalid("'ifRosterIndex' must be an integer from 0 to 2^63 - 1.");
         }
         JsonNode force = body.get("force");
         if (force != null && !force.isBoolean()) {
-            throw ProblemException.invalid("'force' is true or false.");
+            throw ProblemException.invalid("'force' must be true or false.");
         }
         wanted = index == null ? wanted : wanted.ifCurrentIs(index.longValue());
         return force != null && force.booleanValue() ? wanted.forced() : wanted;
@@ -123,7 +123,7 @@ final class MemberEndpoints {
             return;
         }
         if (!ids.isArray()) {
-            throw ProblemException.invalid("'" + name + "' is a list of members' ids.");
+            throw ProblemException.invalid("'" + name + "' must be an array of member ids.");
         }
         ids.forEach(id -> changes.add(change.apply(id(id.asText()))));
     }
@@ -139,7 +139,7 @@ final class MemberEndpoints {
                     "leader",
                     member.term().leader().map(leader -> leader.id().toString()).orElse(null));
             answer.put("term", member.term().number());
-            exchange.answer(answer);
+            exchange.respond(answer);
         });
     }
 
@@ -148,7 +148,7 @@ final class MemberEndpoints {
             return MemberId.parse(text);
         } catch (IllegalArgumentException e) {
             throw ProblemException.invalid(
-                    "'" + Exchange.brief(text) + "' is no member's id: those have 32 digits, and /members lists them.");
+                    "'" + Exchange.brief(text) + "' is not a member id. An id has 32 hexadecimal digits; GET /members lists them.");
         }
     }
 }

@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** {@code {"payload": "text"}} or {@code {"payloadBase64": "/wA="}}: a payload to append. */
+/** Parses a payload to append: {@code {"payload": "text"}} or {@code {"payloadBase64": "/wA="}}. */
 final class PayloadJson {
     private PayloadJson() {}
 
-    /** @throws ProblemException if it is something else */
+    /** @throws ProblemException if the bytes have neither form */
     static byte[] parse(byte[] bytes) {
         try (JsonParser json = Json.FACTORY.createParser(bytes)) {
             byte[] payload = json.nextToken() == JsonToken.START_OBJECT ? onlyField(json) : null;
@@ -20,7 +20,7 @@ final class PayloadJson {
             }
         } catch (JsonProcessingException e) {
             throw notOne(" (" + e.getOriginalMessage() + ")");
-        } catch (IOException e) { // it is in no Unicode
+        } catch (IOException e) { // invalid character encoding
             throw notOne(" (" + e.getMessage() + ")");
         }
         throw notOne("");
@@ -39,6 +39,6 @@ final class PayloadJson {
 
     private static ProblemException notOne(String why) {
         return ProblemException.invalid(
-                "That is no payload: write {\"payload\": \"text\"} or {\"payloadBase64\": \"/wA=\"}" + why + ".");
+                "Invalid payload: expected {\"payload\": \"text\"} or {\"payloadBase64\": \"/wA=\"}" + why + ".");
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** For probes, scrapers and browsers: health, metrics, the console, and what explains the rest. */
+/** The endpoints for health probes, metrics, the console, the OpenAPI document and problem descriptions. */
 final class PlainEndpoints {
     private static final String CONSOLE = "console/";
     private static final Pattern FILE = Pattern.compile("([A-Za-z0-9_-][A-Za-z0-9._-]*/)*[A-Za-z0-9_-][A-Za-z0-9._-]*");
@@ -25,11 +25,11 @@ final class PlainEndpoints {
             "txt", "text/plain; charset=utf-8",
             "woff2", "font/woff2");
 
-    private final Service service;
-    private final Statuses statuses;
+    private final ServerContext service;
+    private final StatusCache statuses;
     private final Optional<Supplier<String>> metrics;
 
-    PlainEndpoints(Service service, Statuses statuses, Optional<Supplier<String>> metrics) {
+    PlainEndpoints(ServerContext service, StatusCache statuses, Optional<Supplier<String>> metrics) {
         this.service = service;
         this.statuses = statuses;
         this.metrics = metrics;
@@ -50,12 +50,12 @@ final class PlainEndpoints {
         if (service.member().closed().isDone()) {
             throw new ProblemException(Problem.CLOSED, "The member has stopped.");
         }
-        exchange.answer(Json.object().put("status", "live"));
+        exchange.respond(Json.object().put("status", "live"));
     }
 
     /**
-     * As the leader says: a member that is cut off from it does not know by itself what the others can do. Anybody may ask, and as often as
-     * they like; the leader hears little of it.
+     * Reports readiness from the leader's view, because a partitioned member cannot tell whether the others can commit.
+     * The endpoint needs no authentication, so it uses a cached status to limit the load on the leader.
      */
     private void ready(Exchange exchange) {
         exchange.then(statuses.recent(), status -> {
@@ -63,13 +63,13 @@ final class PlainEndpoints {
                 throw new ProblemException(
                         Problem.NO_LEADER,
                         status.leader().isEmpty()
-                                ? "Nobody is known to lead in term " + status.term() + "."
-                                : "A majority of the voters does not answer.");
+                                ? "No leader is known in term " + status.term() + "."
+                                : "A majority of the voters is not responding.");
             }
             status.machines().filter(machines -> machines.haltedIndex() != 0).ifPresent(machines -> {
                 throw new ProblemException(Problem.HALTED, machines.trouble());
             });
-            exchange.answer(Json.object().put("status", "ready"));
+            exchange.respond(Json.object().put("status", "ready"));
         });
     }
 
@@ -77,7 +77,7 @@ final class PlainEndpoints {
         String text = metrics.orElseThrow(
                         () -> new ProblemException(Problem.NOT_SERVED, "This server was started without metrics."))
                 .get();
-        exchange.answer(
+        exchange.respond(
                 200,
                 "text/plain; version=0.0.4; charset=utf-8",
                 text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
@@ -85,7 +85,7 @@ final class PlainEndpoints {
 
     private static void problem(Exchange exchange) {
         Problem problem = Problem.named(exchange.parameter()).orElseThrow(() -> noFile(exchange.parameter()));
-        exchange.answer(200, problem.title() + " (status " + problem.status() + ").\n" + problem.whatToDo() + "\n");
+        exchange.respond(200, problem.title() + " (status " + problem.status() + ").\n" + problem.whatToDo() + "\n");
     }
 
     private static void answerFile(Exchange exchange, String file) {
@@ -97,13 +97,13 @@ final class PlainEndpoints {
                 throw noFile(file);
             }
             String ending = file.substring(file.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
-            exchange.answer(200, TYPES.getOrDefault(ending, Exchange.BYTES), in.readAllBytes());
+            exchange.respond(200, TYPES.getOrDefault(ending, Exchange.BYTES), in.readAllBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private static ProblemException noFile(String file) {
-        return new ProblemException(Problem.NOT_FOUND, "There is no " + Exchange.brief(file) + " here.");
+        return new ProblemException(Problem.NOT_FOUND, "Not found: " + Exchange.brief(file) + ".");
     }
 }

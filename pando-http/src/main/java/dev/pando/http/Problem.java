@@ -4,37 +4,38 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The kinds of errors, as {@code application/problem+json} tells them (RFC 9457). Their names are part of the interface. */
+/** The error types of {@code application/problem+json} responses (RFC 9457). Their names are a stable interface. */
 enum Problem {
-    INVALID_REQUEST(400, "The request makes no sense", "Correct it; `detail` says what is wrong."),
+    INVALID_REQUEST(400, "Invalid request", "Correct the request; `detail` says what is wrong."),
     TOKEN_NEEDED(
             401,
-            "A token is needed, or a certificate",
-            "Send the token, as `Authorization: Bearer TOKEN`, or where there is TLS show a client's certificate."),
-    FOREIGN_PAGE(403, "A page of another origin, or another host's name", "Open the console of this server itself."),
-    NOT_FOUND(404, "There is no such thing", "See /openapi.json for what there is."),
-    NO_VALUE(404, "The key has no value", "Nothing, if that is what you wanted to know."),
-    METHOD_NOT_ALLOWED(405, "Not with this method", "Use one of those that the header Allow lists."),
-    NOT_SERVED(409, "The log is for something else", "See how the members were started: with a map, or without."),
-    NOT_DONE(409, "It was not done", "See `detail` for the reason; ask again when that is gone."),
-    STALE_ROSTER(409, "The members have changed since", "Look at /members, and ask again if it still makes sense."),
-    REJECTED(409, "The machine has refused the command", "See `detail` for the reason."),
-    COMPACTED(410, "These entries were dropped", "Begin after the index that `compactedIndex` says."),
-    VERSION_MISMATCH(412, "It has another version", "Read it again, and decide anew; `version` is what it has now."),
-    TOO_LARGE(413, "It is too large", "Split it; `detail` says how large it may be."),
-    TOO_SLOW(408, "It comes too slowly", "Send it faster, or less at a time."),
-    UNSUPPORTED_TYPE(415, "Not with this content type", "Use one of those that `detail` lists."),
-    TOO_MANY_REQUESTS(429, "Too many wrong tokens", "Send the right one: that is let in at any time."),
-    FAILED(500, "Something has broken", "See the log of the member."),
+            "Authentication required",
+            "Send the token as `Authorization: Bearer TOKEN` or, with TLS, present a client certificate."),
+    FOREIGN_PAGE(403, "Origin or host not allowed", "Open the console directly at this server's address."),
+    NOT_FOUND(404, "Not found", "See /openapi.json for the available resources."),
+    NO_VALUE(404, "Key not found", "Check the key, or set it with PUT."),
+    METHOD_NOT_ALLOWED(405, "Method not allowed", "Use a method listed in the Allow header."),
+    NOT_SERVED(409, "Not enabled on this server", "Check how the members were started: with or without a map, and with or without metrics."),
+    NOT_DONE(409, "Operation not performed", "Resolve the cause given in `detail`, then retry."),
+    STALE_ROSTER(409, "The membership has changed", "Read /members, then retry if the change is still needed."),
+    REJECTED(409, "The state machine rejected the command", "See `detail` for the reason."),
+    COMPACTED(410, "The entries were compacted", "Read from an index after `compactedIndex`."),
+    VERSION_MISMATCH(412, "Version mismatch", "Read the key again before retrying; `version` is its current version."),
+    TOO_LARGE(413, "Request too large", "Split the request; `detail` gives the limit."),
+    TOO_SLOW(408, "Request body too slow", "Send the body faster, or send smaller requests."),
+    UNSUPPORTED_TYPE(415, "Unsupported content type", "Use a content type listed in `detail`."),
+    TOO_MANY_REQUESTS(429, "Too many invalid tokens", "Send the correct token, which is accepted at any time."),
+    FAILED(500, "Internal error", "Check the member's log output."),
     NO_LEADER(
             503,
-            "Nobody leads",
-            "Try again, at any member. If it stays so, see whether a majority of the voters runs."),
-    OVERLOADED(503, "Too much is under way", "Wait a moment, and try again."),
-    HALTED(503, "The machines of this member have stopped", "See `machines` in /status, or ask another member."),
-    CLOSED(503, "The member has stopped", "Ask another member."),
+            "No leader",
+            "Retry at any member. If the error persists, check that a majority of the voters is running."),
+    OVERLOADED(503, "The member is overloaded", "Wait briefly, then retry."),
+    HALTED(503, "This member's state machines have halted", "See `machines` in /status, or try another member."),
+    CLOSED(503, "The member has stopped", "Try another member."),
     OUTCOME_UNKNOWN(
-            504, "Nobody knows how it ended", "Send it again if it was numbered in a session; otherwise look first.");
+            504, "Outcome unknown", "If the request had an Idempotency-Key, retry with the same key. Otherwise check whether it"
+                    + " took effect before retrying.");
 
     private static final String PATH = "/problems/";
 
@@ -54,7 +55,7 @@ enum Problem {
                 .findFirst();
     }
 
-    /** A reference that this server resolves. */
+    /** Returns the type's URI reference, at which this server describes the problem. */
     String type() {
         return PATH + name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a request ended with, as its sender is told. */
+/** A request failure, which is sent to the client as a problem response. */
 final class ProblemException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final Logger log = LoggerFactory.getLogger(ProblemException.class);
@@ -26,7 +26,7 @@ final class ProblemException extends RuntimeException {
     private final Problem problem;
     private final boolean mayHaveTakenEffect;
 
-    /** What is said besides. */
+    /** Additional fields of the response. */
     private final transient ObjectNode more = Json.object();
 
     ProblemException(Problem problem, String detail) {
@@ -47,7 +47,7 @@ final class ProblemException extends RuntimeException {
         return new ProblemException(Problem.INVALID_REQUEST, detail);
     }
 
-    /** As whatever was thrown, or a future has failed with, is told. */
+    /** Converts a thrown exception, or a future's failure, to a problem. */
     static ProblemException of(Throwable thrown) {
         Throwable failure =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
@@ -65,7 +65,7 @@ final class ProblemException extends RuntimeException {
         if (failure instanceof IllegalArgumentException) {
             return new ProblemException(Problem.INVALID_REQUEST, detail, false, failure);
         }
-        log.error("A request has failed in a way that it should not.", failure);
+        log.error("An HTTP request failed unexpectedly.", failure);
         return new ProblemException(Problem.FAILED, failure.toString(), true, failure);
     }
 
@@ -96,14 +96,14 @@ final class ProblemException extends RuntimeException {
         return Problem.FAILED;
     }
 
-    /** The same, with a field more. */
+    /** Adds a field to the response, and returns this exception. */
     ProblemException with(String field, long value) {
         more.put(field, value);
         return this;
     }
 
-    /** The same, where something was begun before. */
-    ProblemException afterAnEffect() {
+    /** Returns a copy that is marked as possibly having taken effect. */
+    ProblemException withPossibleEffect() {
         ProblemException changed = new ProblemException(problem, String.valueOf(getMessage()), true, this);
         changed.more.setAll(more);
         return changed;

@@ -9,12 +9,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest of what goes on, as JSON objects with numbers without gaps, and who waits for more. Written once for all who follow.
- * Thread-safe.
+ * A bounded buffer of recent, consecutively numbered JSON objects, with the streams that wait for more. Each object is
+ * encoded once for all streams. Thread-safe.
  */
 final class RecentLines {
-    /** So many who wait are told by one task. */
-    private static final int TOLD_AT_ONCE = 256;
+    /** Number of waiting streams that one task wakes. */
+    private static final int WAKE_BATCH_SIZE = 256;
 
     private final Executor executor;
     private final int maxLines;
@@ -22,19 +22,19 @@ final class RecentLines {
 
     // Guarded by this.
     private final TreeMap<Long, Line> lines = new TreeMap<>();
-    private Set<Outflow> waiting = new LinkedHashSet<>();
+    private Set<StreamingResponse> waiting = new LinkedHashSet<>();
     private long bytes;
     private long next;
-    private boolean isTellingDue;
+    private boolean isWakeScheduled;
 
-    /** @param executor tells those who wait */
+    /** @param executor wakes the waiting streams */
     RecentLines(Executor executor, int maxLines, long maxBytes) {
         this.executor = executor;
         this.maxLines = maxLines;
         this.maxBytes = maxBytes;
     }
 
-    /** Forgets all, and goes on from a number. */
+    /** Clears the buffer, and continues numbering from the given number. */
     void restart(long number) {
         synchronized (this) {
             lines.clear();
@@ -44,7 +44,7 @@ final class RecentLines {
                 return;
             }
         }
-        executor.execute(this::tell); // what is left out they read elsewhere
+        executor.execute(this::wakeWaiting); // the streams read the skipped lines elsewhere
     }
 
     void add(byte[] json) {
@@ -56,42 +56,43 @@ final class RecentLines {
             while (lines.size() > maxLines || (bytes > maxBytes && lines.size() > 1)) {
                 bytes -= lines.pollFirstEntry().getValue().length();
             }
-            if (waiting.isEmpty() || isTellingDue) {
+            if (waiting.isEmpty() || isWakeScheduled) {
                 return;
             }
-            isTellingDue = true;
+            isWakeScheduled = true;
         }
-        executor.execute(this::tell);
+        executor.execute(this::wakeWaiting);
     }
 
-    private void tell() {
-        List<Outflow> told;
+    private void wakeWaiting() {
+        List<StreamingResponse> woken;
         synchronized (this) {
-            isTellingDue = false;
-            told = List.copyOf(waiting);
+            isWakeScheduled = false;
+            woken = List.copyOf(waiting);
             waiting = new LinkedHashSet<>();
         }
-        for (int from = TOLD_AT_ONCE; from < told.size(); from += TOLD_AT_ONCE) {
-            List<Outflow> some = told.subList(from, Math.min(told.size(), from + TOLD_AT_ONCE));
-            executor.execute(() -> some.forEach(Outflow::iterate));
+        for (int from = WAKE_BATCH_SIZE; from < woken.size(); from += WAKE_BATCH_SIZE) {
+            List<StreamingResponse> some = woken.subList(from, Math.min(woken.size(), from + WAKE_BATCH_SIZE));
+            executor.execute(() -> some.forEach(StreamingResponse::iterate));
         }
-        told.subList(0, Math.min(told.size(), TOLD_AT_ONCE)).forEach(Outflow::iterate);
+        woken.subList(0, Math.min(woken.size(), WAKE_BATCH_SIZE)).forEach(StreamingResponse::iterate);
     }
 
-    /** The number of the oldest that is there; that of the next if there is none. */
+    /** Returns the number of the oldest buffered line, or the next number if the buffer is empty. */
     synchronized long first() {
         return lines.isEmpty() ? next : lines.firstKey();
     }
 
     /**
-     * What there is from a number on, one after the other. Where that is yet to come, it is empty, and whoever asked is told of more, once.
+     * Returns consecutive lines from the given number. If that line does not exist yet, returns an empty list and wakes
+     * the calling stream once when more lines arrive.
      *
-     * @param enoughBytes no more follow where the first ones have so many
-     * @return null if it is gone
+     * @param enoughBytes no further line is added once the result has this size
+     * @return null if the line has been evicted
      */
-    synchronized @Nullable List<Line> from(long from, long maxCount, int enoughBytes, Outflow who) {
+    synchronized @Nullable List<Line> from(long from, long maxCount, int enoughBytes, StreamingResponse stream) {
         if (from >= next) {
-            waiting.add(who);
+            waiting.add(stream);
             return List.of();
         }
         if (!lines.containsKey(from)) {
@@ -109,8 +110,8 @@ final class RecentLines {
         return found;
     }
 
-    /** Whoever waited does so no more. */
-    synchronized void forget(Outflow who) {
-        waiting.remove(who);
+    /** Removes a stream from the waiting set. */
+    synchronized void forget(StreamingResponse stream) {
+        waiting.remove(stream);
     }
 }

@@ -3,15 +3,15 @@ package dev.pando.http;
 import java.util.List;
 
 /**
- * What is done with requests of one method to one path.
+ * Maps an HTTP method and path to an endpoint.
  *
- * @param path as in OpenAPI: it may end with a part in braces, which stands for all that follows, slashes included
- * @param isOpen whether no token is needed
- * @param query the names that the query may have
+ * @param path an OpenAPI-style path; a trailing parameter in braces matches the rest of the path, including slashes
+ * @param isOpen whether the route needs no authentication
+ * @param query the allowed query parameters
  */
 record Route(String method, String path, boolean isOpen, List<String> query, Endpoint endpoint) {
 
-    /** Never blocks; what it throws is told as the problem that it is. */
+    /** Handles a request without blocking. An exception that it throws is sent as a problem response. */
     @FunctionalInterface
     interface Endpoint {
         void handle(Exchange exchange);
@@ -29,7 +29,7 @@ record Route(String method, String path, boolean isOpen, List<String> query, End
         return path.endsWith("}");
     }
 
-    /** What the path begins with: all of it where it has no parameter. */
+    /** Returns the path up to its parameter, or the whole path if it has none. */
     String prefix() {
         return hasParameter() ? path.substring(0, path.indexOf('{')) : path;
     }

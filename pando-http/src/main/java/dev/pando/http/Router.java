@@ -18,9 +18,9 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.Fields;
 import org.jspecify.annotations.Nullable;
 
-/** Brings each request to its {@link Route}, if its sender may ask for that. */
+/** Authorizes each request and dispatches it to its {@link Route}. */
 final class Router extends Handler.Abstract.NonBlocking {
-    private static final long GUESS_MS = 1_000;
+    private static final long INVALID_TOKEN_DELAY_MS = 1_000;
 
     private final List<Route> routes;
     private final Guard guard;
@@ -40,12 +40,12 @@ final class Router extends Handler.Abstract.NonBlocking {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        // What the member is asked has time limits of its own; reads and writes that stand still end all the same.
+        // Calls to the member have their own timeouts. Stalled reads and writes still hit the idle timeout.
         request.addIdleTimeoutListener(timeout -> false);
         guard.addHeaders(response);
         ClientEndPoint client = ClientEndPoint.of(request);
-        connections.asked(client);
-        Request.addCompletionListener(request, failure -> connections.answered(client));
+        connections.requestReceived(client);
+        Request.addCompletionListener(request, failure -> connections.responseSent(client));
         Exchange plain = exchange(request, response, callback, "", new Fields());
         try {
             guard.checkOrigin(request);
@@ -53,33 +53,33 @@ final class Router extends Handler.Abstract.NonBlocking {
             Route route = find(request.getMethod(), path == null ? "/" : path, response);
             if (!route.isOpen()) {
                 guard.checkSender(request, response);
-                connections.begun(client);
+                connections.requestAuthorized(client);
                 Request.addCompletionListener(request, failure -> connections.ended(client));
             }
             guard.checkContentType(request);
             route.endpoint().handle(exchange(request, response, callback, route));
         } catch (ProblemException e) {
-            refuse(plain, e);
+            reject(plain, e);
         } catch (RuntimeException e) {
-            plain.refuse(e);
+            plain.reject(e);
         }
         return true;
     }
 
-    /** Whoever guesses tokens waits for each answer. */
-    private void refuse(Exchange exchange, ProblemException why) {
+    /** Sends an error response, delaying it for a client that is guessing tokens. */
+    private void reject(Exchange exchange, ProblemException why) {
         if (why.problem() == Problem.TOO_MANY_REQUESTS) {
-            getServer().getScheduler().schedule(() -> exchange.refuse(why), GUESS_MS, TimeUnit.MILLISECONDS);
+            getServer().getScheduler().schedule(() -> exchange.reject(why), INVALID_TOKEN_DELAY_MS, TimeUnit.MILLISECONDS);
         } else {
-            exchange.refuse(why);
+            exchange.reject(why);
         }
     }
 
-    /** What the server refuses before it is a request: it can't be read, or its headers are too long. */
-    static boolean refuse(Request request, Response response, Callback callback) {
+    /** Handles requests that Jetty rejects before routing, because they are malformed or their headers are too long. */
+    static boolean reject(Request request, Response response, Callback callback) {
         Object why = request.getAttribute(ErrorHandler.ERROR_MESSAGE);
         ObjectNode problem =
-                ProblemException.invalid("The request can't be read: " + why).json();
+                ProblemException.invalid("Malformed request: " + why).json();
         int status = response.getStatus();
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, Exchange.PROBLEM);
         response.write(true, ByteBuffer.wrap(Json.bytes(problem.put("status", status))), callback);
@@ -112,42 +112,42 @@ final class Router extends Handler.Abstract.NonBlocking {
         }
         String allowed = there.stream().map(Route::method).distinct().collect(Collectors.joining(", "));
         if (allowed.isEmpty()) {
-            throw new ProblemException(Problem.NOT_FOUND, "There is nothing at " + Exchange.brief(path) + ".");
+            throw new ProblemException(Problem.NOT_FOUND, "No resource exists at " + Exchange.brief(path) + ".");
         }
         response.getHeaders().put("Allow", allowed);
         throw new ProblemException(
-                Problem.METHOD_NOT_ALLOWED, Exchange.brief(path) + " takes " + allowed + ", not " + method + ".");
+                Problem.METHOD_NOT_ALLOWED, Exchange.brief(path) + " supports " + allowed + ", not " + method + ".");
     }
 
-    /** A name that does not exist is a mistake, and not to be passed over. */
+    /** Parses the query. An unknown parameter is rejected rather than ignored. */
     private static Fields query(Request request, Route route) {
         Fields fields;
         try {
             fields = Request.extractQueryParameters(request, StandardCharsets.UTF_8);
         } catch (RuntimeException e) {
-            throw ProblemException.invalid("The query can't be read: " + e.getMessage());
+            throw ProblemException.invalid("Malformed query string: " + e.getMessage());
         }
         for (String name : fields.getNames()) {
             if (!route.query().contains(name)) {
-                throw ProblemException.invalid("There is no '" + Exchange.brief(name) + "' here, only "
-                        + (route.query().isEmpty() ? "a path without a query" : String.join(", ", route.query()))
+                throw ProblemException.invalid("Unknown query parameter '" + Exchange.brief(name) + "'; allowed parameters: "
+                        + (route.query().isEmpty() ? "none" : String.join(", ", route.query()))
                         + ".");
             }
         }
         return fields;
     }
 
-    /** Percent-encoded UTF-8; a plus is a plus in a path. */
+    /** Decodes a percent-encoded UTF-8 path. A plus sign in a path is literal. */
     private static String decoded(String text) {
         String decoded = null;
         try {
             decoded = URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
         } catch (IllegalArgumentException e) {
-            // said below
+            // Reported below.
         }
         String name = decoded == null ? null : utf8(decoded.getBytes(StandardCharsets.ISO_8859_1));
         if (name == null) {
-            throw ProblemException.invalid("The path is no percent-encoded UTF-8.");
+            throw ProblemException.invalid("The path is not valid percent-encoded UTF-8.");
         }
         return name;
     }

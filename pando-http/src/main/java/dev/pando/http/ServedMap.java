@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ready map that an {@link HttpServer} serves, and says of what changes in it. It is given to the member's options before that starts, and to
- * the server's afterwards:
+ * A replicated map that an {@link HttpServer} serves and whose changes it streams to watchers. Register it with the
+ * member's options before starting the member, then pass it to the server's options:
  *
  * <pre>{@code
  * ServedMap settings = new ServedMap("settings");
@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class ServedMap {
     private final String name;
 
-    /** Who tells of changes; null while no server runs. */
+    /** Receives change notifications. Null while no server is running. */
     private final AtomicReference<@Nullable MapChanges> changes = new AtomicReference<>();
 
-    /** @param name as for {@link ReplicatedMap#register}: the same at all members, for good */
+    /** @param name as for {@link ReplicatedMap#register}; must be the same on all members and never change */
     public ServedMap(String name) {
         this.name = name;
     }
@@ -33,31 +33,31 @@ public final class ServedMap {
         return name;
     }
 
-    /** As {@link ReplicatedMap#register}. For one member. */
+    /** Registers the map, like {@link ReplicatedMap#register}. Use each instance for one member only. */
     public RaftOptions register(RaftOptions options) {
         MapWatch watch = new MapWatch() {
             @Override
             public void changed(String key, Optional<MapValue> value) {
-                MapChanges told = changes.get();
-                if (told != null) {
-                    told.changed(key);
+                MapChanges receiver = changes.get();
+                if (receiver != null) {
+                    receiver.changed(key);
                 }
             }
 
             @Override
             public void replaced() {
-                MapChanges told = changes.get();
-                if (told != null) {
-                    told.replaced();
+                MapChanges receiver = changes.get();
+                if (receiver != null) {
+                    receiver.replaced();
                 }
             }
         };
-        // On the machines' own thread: a change only notes its key there, and only if somebody watches.
+        // Runs on the state machine thread, which is cheap: a change only records its key, and only if it is watched.
         return ReplicatedMap.register(options, name, watch, Runnable::run);
     }
 
-    /** Has a server hear of changes from now on; null for none. */
-    void tell(@Nullable MapChanges server) {
+    /** Sets the receiver of change notifications, or clears it if null. */
+    void setListener(@Nullable MapChanges server) {
         changes.set(server);
     }
 }

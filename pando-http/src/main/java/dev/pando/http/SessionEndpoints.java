@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Sessions, in which requests are numbered so that they can be sent again. */
+/** The {@code /sessions} endpoints. Requests are numbered within a session, so that retries are deduplicated. */
 final class SessionEndpoints {
     private static final Duration TIME_TO_LIVE = Duration.ofMinutes(15);
     private static final String HEADER = "Idempotency-Key";
@@ -16,10 +16,10 @@ final class SessionEndpoints {
 
     private final Member member;
 
-    /** A number of a session. */
+    /** A session and a sequence number within it. */
     record Numbered(ClientSession session, long number) {}
 
-    SessionEndpoints(Service service) {
+    SessionEndpoints(ServerContext service) {
         this.member = service.member();
     }
 
@@ -39,16 +39,16 @@ final class SessionEndpoints {
     }
 
     private static void answer(Exchange exchange, ClientSession session) {
-        exchange.answer(Json.object().put("session", session.id()).put("expiresAfterMs", TIME_TO_LIVE.toMillis()));
+        exchange.respond(Json.object().put("session", session.id()).put("expiresAfterMs", TIME_TO_LIVE.toMillis()));
     }
 
-    /** What a request is numbered as; empty if it is not. */
+    /** Parses the request's {@code Idempotency-Key}. Returns empty if it has none. */
     static Optional<Numbered> numbered(Exchange exchange, Member member) {
         return exchange.header(HEADER).map(key -> {
             Matcher matcher = KEY.matcher(key.strip());
             if (!matcher.matches()) {
                 throw ProblemException.invalid(
-                        HEADER + " is a session and a number, such as 5c1f0a9be3d27c46-9/1, not '" + Exchange.brief(key)
+                        HEADER + " must have the form SESSION/NUMBER, such as 5c1f0a9be3d27c46-9/1, not '" + Exchange.brief(key)
                                 + "'.");
             }
             return new Numbered(member.clientSession(matcher.group(1)), Long.parseLong(matcher.group(2)));

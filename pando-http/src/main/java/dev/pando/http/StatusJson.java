@@ -9,11 +9,11 @@ import dev.pando.Status.MemberStatus;
 import dev.pando.core.membership.MemberId;
 import java.util.List;
 
-/** How a cluster is doing, and who belongs to it, as JSON objects. */
+/** Encodes a cluster's status and membership as JSON. */
 final class StatusJson {
     private StatusJson() {}
 
-    /** @param syncs of the log of the member that says so */
+    /** @param syncs the number of log fsyncs on the reporting member */
     static ObjectNode status(Status status, MemberId self, long syncs) {
         ObjectNode node = Json.object();
         node.put("clusterId", status.cluster().toString());

@@ -13,13 +13,15 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Elections, changes of the membership, and trouble, as a member has seen them since the server was started. Thread-safe. */
+/**
+ * Records the elections, membership changes and faults that the member has seen since the server started. Thread-safe.
+ */
 final class Timeline implements AutoCloseable {
     private static final int MAX_EVENTS = 1_000;
     private static final long MAX_BYTES = 4 << 20;
     private static final int PIECE_BYTES = 64 << 10;
 
-    /** What has no event of another type. */
+    /** Type names of the member events to record. Term and membership changes are recorded separately. */
     private static final Map<MemberEvent.Kind, String> NOTES = Map.of(
             MemberEvent.Kind.SILENT, "silent",
             MemberEvent.Kind.HEARD, "heard",
@@ -79,7 +81,7 @@ final class Timeline implements AutoCloseable {
         add(what, 0);
     }
 
-    /** People read the time, which is this machine's; nothing depends on it. */
+    /** Adds an event. Its timestamp uses this host's wall clock, and is for display only. */
     private synchronized void add(ObjectNode what, long agoMs) {
         lastId++;
         ObjectNode event = Json.object();
@@ -102,48 +104,48 @@ final class Timeline implements AutoCloseable {
         rosters.close();
     }
 
-    /** What has happened after a number, to one client. */
-    final class Reading implements Outflow.Source {
+    /** Streams the events after a given id to one client. */
+    final class Reading implements StreamingResponse.Source {
         private final Format format;
         private final long until;
         private long next;
-        private boolean isGreeted;
-        private @Nullable Outflow outflow;
+        private boolean hasStarted;
+        private @Nullable StreamingResponse outflow;
 
-        /** @param after the number of the last one that it knows; 0 if it knows none */
+        /** @param after the id of the last event that the client has seen, or 0 for none */
         Reading(Format format, long after) {
             this.format = format;
             this.until = format == Format.EVENTS ? Long.MAX_VALUE : lastId();
             this.next = after + 1;
         }
 
-        void begin(Outflow to) {
+        void begin(StreamingResponse to) {
             outflow = to;
             to.begin();
         }
 
-        private Outflow outflow() {
+        private StreamingResponse outflow() {
             return java.util.Objects.requireNonNull(outflow);
         }
 
         @Override
-        public Outflow.@Nullable Piece next() {
+        public StreamingResponse.@Nullable Piece next() {
             if (next > until) {
-                return Outflow.Piece.END;
+                return StreamingResponse.Piece.END;
             }
             next = Math.max(next, events.first());
             List<Line> lines = events.from(next, until - next + 1, PIECE_BYTES, outflow());
             if (lines == null) {
-                return next(); // they went meanwhile
+                return next(); // the events were evicted in the meantime
             }
             if (lines.isEmpty()) {
-                boolean isFirst = !isGreeted;
-                isGreeted = true;
-                return isFirst ? Outflow.Piece.of(format.greeting()) : null;
+                boolean isFirst = !hasStarted;
+                hasStarted = true;
+                return isFirst ? StreamingResponse.Piece.of(format.preamble()) : null;
             }
-            isGreeted = true;
+            hasStarted = true;
             next += lines.size();
-            return new Outflow.Piece(Line.joined(lines, format), next > until);
+            return new StreamingResponse.Piece(Line.joined(lines, format), next > until);
         }
 
         @Override

@@ -1,8 +1,9 @@
 /**
- * A member over HTTP, for programs in any language. {@link dev.pando.http.HttpServer} serves one; {@code docs/http.md} says what it answers.
+ * The HTTP API of a member, for clients in any language. Start it with {@link dev.pando.http.HttpServer}, and see
+ * {@code docs/reference/http.md} for the endpoints.
  *
- * <p>Nothing here waits on a thread: requests go on when a future of the member completes, a body has more, or a client has taken what
- * it was sent, on a few threads of the server's own.
+ * <p>Request handling is non-blocking and runs on a small thread pool. A request continues when a call to the member
+ * completes, more of its body arrives, or the client has consumed the previous output.
  */
 @NullMarked
 package dev.pando.http;

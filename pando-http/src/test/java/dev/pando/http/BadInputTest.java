@@ -35,37 +35,37 @@ class BadInputTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         GET    | /log?form=1              |                             | 400 | 'form'
-        GET    | /log?from=0              |                             | 400 | 'from' is a whole number from 1
-        GET    | /log?from=x              |                             | 400 | 'from' is a whole number from 1
+        GET    | /log?from=0              |                             | 400 | 'from' must be an integer from 1
+        GET    | /log?from=x              |                             | 400 | 'from' must be an integer from 1
         GET    | /log?from=1&last=1       |                             | 400 | 'from' or 'last'
-        GET    | /log?follow=yes          |                             | 400 | 'follow' is true or false
+        GET    | /log?follow=yes          |                             | 400 | 'follow' must be true or false
         GET    | /log?limit=-1            |                             | 400 | 'limit'
-        POST   | /log                     | {}                          | 400 | That is no payload
-        POST   | /log                     | {"payload": 1}              | 400 | That is no payload
-        POST   | /log                     | {"payload": "a", "b": 1}    | 400 | That is no payload
-        POST   | /log                     | {"payload": "a"} x          | 400 | That is no payload
-        POST   | /log                     | {"payloadBase64": "*"}      | 400 | That is no payload
-        POST   | /log                     | nonsense                    | 400 | That is no payload
-        PUT    | /log                     | x                           | 405 | takes POST, GET, not PUT
+        POST   | /log                     | {}                          | 400 | Invalid payload
+        POST   | /log                     | {"payload": 1}              | 400 | Invalid payload
+        POST   | /log                     | {"payload": "a", "b": 1}    | 400 | Invalid payload
+        POST   | /log                     | {"payload": "a"} x          | 400 | Invalid payload
+        POST   | /log                     | {"payloadBase64": "*"}      | 400 | Invalid payload
+        POST   | /log                     | nonsense                    | 400 | Invalid payload
+        PUT    | /log                     | x                           | 405 | supports POST, GET, not PUT
         PUT    | /sessions/nonsense       |                             | 400 | 'nonsense' is no session
-        GET    | /map                     |                             | 409 | has no map
-        GET    | /map/a                   |                             | 409 | has no map
-        PUT    | /map/a                   | x                           | 409 | has no map
-        DELETE | /map/a                   |                             | 409 | has no map
-        GET    | /status?local=1          |                             | 400 | 'local' is true or false
-        GET    | /members/12              |                             | 400 | no member's id
+        GET    | /map                     |                             | 409 | started without a map
+        GET    | /map/a                   |                             | 409 | started without a map
+        PUT    | /map/a                   | x                           | 409 | started without a map
+        DELETE | /map/a                   |                             | 409 | started without a map
+        GET    | /status?local=1          |                             | 400 | 'local' must be true or false
+        GET    | /members/12              |                             | 400 | not a member id
         GET    | /members/00000000000000000000000000000001 |            | 404 | There is no member
-        DELETE | /members/12              |                             | 400 | no member's id
-        POST   | /reconfiguration         | {}                          | 400 | Say what is to change
-        POST   | /reconfiguration         | []                          | 400 | has to be a JSON object
-        POST   | /reconfiguration         | {"remove": "x"}             | 400 | is a list
-        POST   | /reconfiguration         | {"remove": ["x"]}           | 400 | no member's id
-        POST   | /reconfiguration         | {"delete": []}              | 400 | There is no field 'delete'
-        POST   | /leadership              | {"to": "x"}                 | 400 | no member's id
+        DELETE | /members/12              |                             | 400 | not a member id
+        POST   | /reconfiguration         | {}                          | 400 | Nothing to change
+        POST   | /reconfiguration         | []                          | 400 | must be a JSON object
+        POST   | /reconfiguration         | {"remove": "x"}             | 400 | must be an array
+        POST   | /reconfiguration         | {"remove": ["x"]}           | 400 | not a member id
+        POST   | /reconfiguration         | {"delete": []}              | 400 | Unknown field 'delete'
+        POST   | /leadership              | {"to": "x"}                 | 400 | not a member id
         POST   | /leadership              | {}                          | 409 | voter
         GET    | /metrics                 |                             | 409 | without metrics
-        GET    | /health/dead             |                             | 404 | There is no
-        GET    | /problems/none           |                             | 404 | There is no
+        GET    | /health/dead             |                             | 404 | Not found:
+        GET    | /problems/none           |                             | 404 | Not found:
         GET    | /%ff                     |                             | 400 | UTF-8
         """)
     void isRefusedWithAReason(String method, String path, String body, int status, String reason) {
@@ -99,7 +99,7 @@ class BadInputTest {
         Client.Answer answer = client.post("/log", "application/octet-stream", "x".repeat((1 << 20) + 1));
 
         assertThat(answer.status()).isEqualTo(413);
-        assertThat(answer.text()).contains("1048576 bytes at most");
+        assertThat(answer.text()).contains("exceeds the limit of 1048576 bytes");
     }
 
     @Test
@@ -119,7 +119,7 @@ class BadInputTest {
         assertThat(raw("GET /status HTTP/1.1\r\nHost: localhost\r\nX: " + "x".repeat(20_000) + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 431")
                 .contains(Exchange.PROBLEM, "\"status\":431");
-        assertThat(raw("nonsense\r\n\r\n")).startsWith("HTTP/1.1 400").contains(Exchange.PROBLEM, "can't be read");
+        assertThat(raw("nonsense\r\n\r\n")).startsWith("HTTP/1.1 400").contains(Exchange.PROBLEM, "Malformed request");
     }
 
     /** What the server says to these bytes before it closes the connection. */

@@ -33,7 +33,7 @@ class FollowersTest {
     @BeforeAll
     static void start() {
         member = Raft.options().ephemeral().start(":0");
-        server = HttpServer.options().silence(Duration.ofMillis(200)).start(member, ":0");
+        server = HttpServer.options().keepAlive(Duration.ofMillis(200)).start(member, ":0");
     }
 
     @AfterAll
@@ -85,7 +85,7 @@ class FollowersTest {
     void whoHasGoneIsNoticedThoughNothingIsAppended(Format format) throws IOException {
         try (SocketChannel follower = follow(format.contentType())) {
             readUntil(follower, "\r\n\r\n");
-            readUntil(follower, "\r\n" + new String(format.pause(), StandardCharsets.US_ASCII) + "\r\n");
+            readUntil(follower, "\r\n" + new String(format.keepAlive(), StandardCharsets.US_ASCII) + "\r\n");
         }
         while (server.followers() > 0) {
             Thread.onSpinWait();

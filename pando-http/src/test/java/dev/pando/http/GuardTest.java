@@ -57,8 +57,8 @@ class GuardTest {
     @Test
     void wrongTokensAreCountedByAddressAndForgottenAfterAMinute() {
         AtomicLong nanos = new AtomicLong();
-        WrongTokens wrong = new WrongTokens(nanos::get);
-        for (int i = 0; i < WrongTokens.MAX_WRONG; i++) {
+        InvalidTokenTracker wrong = new InvalidTokenTracker(nanos::get);
+        for (int i = 0; i < InvalidTokenTracker.MAX_WRONG; i++) {
             assertThat(wrong.areTooMany("10.0.0.1")).isFalse();
             wrong.add("10.0.0.1");
         }
@@ -81,7 +81,7 @@ class GuardTest {
     void whoGuessesWaitsAndKeepsNobodyOutWhoHasTheToken() {
         try (HttpServer server = HttpServer.options().token(TOKEN).start(member, ":0")) {
             Client client = new Client(server);
-            for (int i = 0; i < WrongTokens.MAX_WRONG; i++) {
+            for (int i = 0; i < InvalidTokenTracker.MAX_WRONG; i++) {
                 assertThat(client.get("/status", "Authorization", "Bearer wrong" + i)
                                 .status())
                         .isEqualTo(401);
@@ -153,7 +153,7 @@ class GuardTest {
     void offLoopbackATokenIsNeeded() {
         assertThatThrownBy(() -> HttpServer.start(member, "0.0.0.0:0"))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("Without a token");
+                .hasMessageContaining("requires a token or TLS");
         assertThatThrownBy(() -> HttpServer.options().token("short")).hasMessageContaining("16 to 1000");
     }
 

@@ -85,7 +85,7 @@ class HttpsTest {
                     new Client(server, trusting(AUTHORITY, null)).get("/status", "Authorization", "Bearer " + TOKEN);
 
             assertThat(refused.status()).isEqualTo(401);
-            assertThat(refused.text()).contains("no client's certificate");
+            assertThat(refused.text()).contains("client certificate is required");
             assertThat(new Client(server, trusting(AUTHORITY, AUTHORITY.member()))
                             .get("/status")
                             .status())

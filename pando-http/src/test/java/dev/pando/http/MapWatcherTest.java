@@ -47,7 +47,7 @@ class MapWatcherTest {
         }
     }
 
-    private Outflow outflow(MapWatcher watcher) {
+    private StreamingResponse outflow(MapWatcher watcher) {
         Request request = (Request) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Request.class}, (proxy, method, arguments) -> null);
         Response response = (Response) Proxy.newProxyInstance(
@@ -61,6 +61,6 @@ class MapWatcherTest {
                 });
         Exchange exchange =
                 new Exchange(request, response, Callback.NOOP, Runnable::run, System::nanoTime, "", new Fields());
-        return new Outflow(exchange, response, Callback.NOOP, Format.EVENTS, watcher, new Followers(1, 1_000));
+        return new StreamingResponse(exchange, response, Callback.NOOP, Format.EVENTS, watcher, new ActiveStreams(1, 1_000));
     }
 }

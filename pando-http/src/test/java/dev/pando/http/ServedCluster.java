@@ -24,7 +24,7 @@ final class ServedCluster implements AutoCloseable {
                     ? options.start(":0")
                     : options.join(":0", List.of(members.get(0).self().address()));
             members.add(member);
-            HttpOptions http = HttpServer.options().silence(Duration.ofMillis(200));
+            HttpOptions http = HttpServer.options().keepAlive(Duration.ofMillis(200));
             servers.add((hasMap ? http.map(map) : http).start(member, ":0"));
         }
     }

@@ -113,7 +113,7 @@ class SlowClientTest {
         List<Socket> strangers = new ArrayList<>();
         AtomicLong nanos = new AtomicLong();
         try (HttpServer server = HttpServer.options().clock(nanos::get).start(member, ":0")) {
-            for (int i = 0; i <= Connections.CROWD_OF_NETWORK; i++) {
+            for (int i = 0; i <= Connections.HIGH_IDLE_COUNT_PER_NETWORK; i++) {
                 strangers.add(connect(server));
             }
             assertThat(new Client(server).get("/health/live").status()).isEqualTo(200);

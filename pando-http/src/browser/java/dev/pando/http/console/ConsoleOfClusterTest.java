@@ -40,14 +40,14 @@ final class ConsoleOfClusterTest {
             assertThat(response.headerValue("Content-Security-Policy")).isEqualTo(MadeUpMember.POLICY);
 
             assertThat(page.locator("#verdict h1")).hasText(WELL);
-            assertThat(condition(page, former)).hasText("leads");
+            assertThat(condition(page, former)).hasText("leading");
             assertThat(page.locator("#entries .payload").last()).containsText(Pattern.compile("^order \\d+$"));
             chartsGoOn(page);
 
             seed.kill();
 
-            assertThat(page.locator("#verdict h1")).hasText(former + " is silent");
-            assertThat(condition(page, former)).hasText(Pattern.compile("^silent"));
+            assertThat(page.locator("#verdict h1")).hasText(former + " is unresponsive");
+            assertThat(condition(page, former)).hasText(Pattern.compile("^(unresponsive|no reply)"));
             assertThat(page.locator("#grove [data-role=leader]")).hasCount(1);
             assertThat(succession(page, watched, other)).isVisible();
             chartsGoOn(page);
@@ -57,8 +57,8 @@ final class ConsoleOfClusterTest {
                     .click();
             page.getByRole(AriaRole.DIALOG).getByText("Make leader").click();
 
-            assertThat(page.locator("#news")).hasText(name(next) + " leads.");
-            assertThat(condition(page, name(next))).hasText("leads");
+            assertThat(page.locator("#news")).hasText(name(next) + " is the leader.");
+            assertThat(condition(page, name(next))).hasText("leading");
             assertThat(next.term().leader()).contains(next.self());
             assertThat((double) Objects.requireNonNull(page.evaluate("window.shifted"))).isLessThan(0.01);
             assertThat(chromium.complaints()).isEmpty();
@@ -66,7 +66,7 @@ final class ConsoleOfClusterTest {
     }
 
     /** The disk that this runs on may be slow now and then, and the console is right to say so. */
-    private static final Pattern WELL = Pattern.compile("All is well|The disk of this member is slow");
+    private static final Pattern WELL = Pattern.compile("The cluster is healthy|The disk of this member is slow");
 
     /** How much of the page has moved by itself, as browsers measure it; from 0.1 on people notice. */
     private static final String COUNT_SHIFTS =
@@ -77,7 +77,7 @@ final class ConsoleOfClusterTest {
 
     /** The latest line of the history by which one of them leads: others, such as who is silent, may come before it and after. */
     private static Locator succession(Page page, Member one, Member other) {
-        Pattern leads = Pattern.compile("(" + name(one) + "|" + name(other) + ") leads in term \\d+\\.$");
+        Pattern leads = Pattern.compile("(" + name(one) + "|" + name(other) + ") is the leader in term \\d+\\.$");
         return page.locator("#history li")
                 .filter(new Locator.FilterOptions().setHasText(leads))
                 .first();

@@ -51,10 +51,10 @@ final class ConsoleStatesTest {
     void allIsWell() {
         open(threeVoters());
 
-        assertThat(verdict()).hasText("All is well");
-        assertThat(page.locator("#verdict")).containsText(":10001 leads in term 7. Any one of the 3 voters may be lost.");
+        assertThat(verdict()).hasText("The cluster is healthy");
+        assertThat(page.locator("#verdict")).containsText(":10001 is the leader in term 7. Any one of the 3 voters can fail.");
         assertThat(page.locator("#grove svg"))
-                .hasAttribute("aria-label", ":10001 leads; :10002 follows; :10003 follows");
+                .hasAttribute("aria-label", ":10001 leading; :10002 following; :10003 following");
     }
 
     @Test
@@ -62,10 +62,10 @@ final class ConsoleStatesTest {
         open(MadeUpMember.of(
                 member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable")));
 
-        assertThat(verdict()).hasText(":10003 is silent");
+        assertThat(verdict()).hasText(":10003 is unresponsive");
         assertThat(page.locator("#verdict"))
-                .containsText("It has not been heard of for 12 s. The others go on. If one more voter is lost, nothing can"
-                        + " be appended. Start it again with its data");
+                .containsText("The member has not responded for 12 s. The other members are still working. If one more voter fails, appends will"
+                        + " be blocked. Restart it with its data");
     }
 
     @Test
@@ -76,10 +76,10 @@ final class ConsoleStatesTest {
 
         open(member);
 
-        assertThat(verdict()).hasText("No quorum: nothing can be appended");
+        assertThat(verdict()).hasText("No quorum: appends are blocked");
         assertThat(page.locator("#verdict"))
-                .containsText("2 of the 3 voters have to answer. Silent: :10002, :10003.");
-        assertThat(page.locator("#verdict .also")).hasText("Besides: The state machines of :10001 have stopped.");
+                .containsText("2 of the 3 voters must respond. Unresponsive: :10002, :10003.");
+        assertThat(page.locator("#verdict .also")).hasText("Also: The state machines of :10001 have stopped.");
     }
 
     @Test
@@ -127,7 +127,7 @@ final class ConsoleStatesTest {
 
         search("PAYLOAD 77");
         assertThat(page.locator("#log-note"))
-                .hasText("11 entries found, the latest first. Looked through all 1,000 that the log still has.");
+                .hasText("11 entries found, newest first. Searched all 1,000 entries still in the log.");
         assertThat(page.locator("#entries .index").first()).hasText("779");
 
         search("0x20 37 37 38");
@@ -154,7 +154,7 @@ final class ConsoleStatesTest {
         page.keyboard().press("Enter");
         Locator dialog = page.getByRole(AriaRole.DIALOG);
         assertThat(dialog).hasAccessibleName("Remove :10003 from the cluster?");
-        assertThat(dialog).containsText("3 voters become 2. After that none of those that answer may be lost.");
+        assertThat(dialog).containsText("The number of voters changes from 3 to 2. The cluster then cannot tolerate another voter failure.");
 
         page.keyboard().press("Escape");
         assertThat(dialog).hasCount(0);
@@ -174,14 +174,14 @@ final class ConsoleStatesTest {
         member.token("correct horse battery");
         open(member);
 
-        assertThat(verdict()).hasText("This member wants its token");
+        assertThat(verdict()).hasText("This member requires a token");
         page.keyboard().type("a wrong one");
         page.keyboard().press("Enter");
         assertThat(page.getByRole(AriaRole.DIALOG)).hasCount(1);
         page.keyboard().type("correct horse battery");
         page.keyboard().press("Enter");
 
-        assertThat(verdict()).hasText("All is well");
+        assertThat(verdict()).hasText("The cluster is healthy");
         chromium.forgive("401");
     }
 
@@ -194,7 +194,7 @@ final class ConsoleStatesTest {
                 member("b".repeat(32), "a-very-long-name-of-a-host.in-a-long-domain.example.com:10240", "voter", "ok"),
                 member(3, "replica", "ok")));
 
-        assertThat(verdict()).hasText("All is well");
+        assertThat(verdict()).hasText("The cluster is healthy");
         assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
         assertThat(page.evaluate("getComputedStyle(document.body).backgroundColor")).isEqualTo("rgb(16, 21, 17)");
     }

@@ -66,8 +66,8 @@ async function send(method, path, body, headers = {}) {
     });
   } catch {
     throw new Problem({
-      title: "The member did not answer",
-      detail: "It does not run, or can't be reached from here.",
+      title: "The member did not respond",
+      detail: "The member is not running, or is unreachable from this browser.",
       mayHaveTakenEffect: method !== "GET",
     });
   }
@@ -82,7 +82,7 @@ async function send(method, path, body, headers = {}) {
 
 async function problem(response) {
   const told = await response.json().catch(() => ({}));
-  return new Problem({ title: `The member answered ${response.status}`, ...told, status: response.status });
+  return new Problem({ title: `The member returned HTTP status ${response.status}`, ...told, status: response.status });
 }
 
 /** The objects of an NDJSON body; not `whole` where it breaks off after so many bytes. */

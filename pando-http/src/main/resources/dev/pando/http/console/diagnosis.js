@@ -30,17 +30,17 @@ export function troubles(status, own, called, events) {
 /** In a sentence: who leads, and what the cluster can bear. */
 export function summary(status, called) {
   const voters = status.members.filter(votes).length;
-  const leader = status.leader === null ? "Nobody leads" : `${called.get(status.leader) ?? "A member"} leads`;
+  const leader = status.leader === null ? "There is no leader" : `${called.get(status.leader) ?? "A member"} is the leader`;
   return `${leader} in term ${status.term}. ${bears(voters, status.spareVoters)}`;
 }
 
 function bears(voters, spare) {
   if (voters === 1) {
-    return "It is the only voter: a second and a third member would let one of them fail.";
+    return "There is only one voter. Add two more to tolerate a failure.";
   }
   return spare === 0
-    ? `None of the ${voters} voters may be lost: a third would let one of them fail.`
-    : `Any ${spare === 1 ? "one" : spare} of the ${voters} voters may be lost.`;
+    ? `The ${voters} voters cannot tolerate a failure. That takes at least three voters.`
+    : `Any ${spare === 1 ? "one" : spare} of the ${voters} voters can fail.`;
 }
 
 function noQuorum(status, called) {
@@ -54,9 +54,9 @@ function noQuorum(status, called) {
     return [
       {
         level: "bad",
-        title: "Nothing can be appended",
+        title: "Appends are blocked",
         detail: status.obstacle,
-        remedy: "Free some space on the members' disks, or see what keeps them busy. It goes on by itself then.",
+        remedy: "Free space on the members' disks, or reduce their I/O load. Appends then resume automatically.",
       },
     ];
   }
@@ -64,18 +64,18 @@ function noQuorum(status, called) {
     return [
       {
         level: "bad",
-        title: "Nobody leads: nothing can be appended",
-        detail: status.obstacle || "The members are electing a leader. That takes a second or two where a majority of them runs.",
-        remedy: `If it lasts, see that ${majority(voters.length)} of the ${voters.length} voters run and reach each other: ${list(voters, called)}.`,
+        title: "No leader: appends are blocked",
+        detail: status.obstacle || "The members are electing a leader. This takes a second or two if a majority is running.",
+        remedy: `If this persists, check that ${majority(voters.length)} of the ${voters.length} voters are running and can reach each other: ${list(voters, called)}.`,
       },
     ];
   }
   return [
     {
       level: "bad",
-      title: "No quorum: nothing can be appended",
-      detail: `${majority(voters.length)} of the ${voters.length} voters have to answer.${lost.length ? ` Silent: ${list(lost, called)}.` : ""}`,
-      remedy: "Start them again with their data. Only if they are lost for good, make a new cluster of what is left: pando recover.",
+      title: "No quorum: appends are blocked",
+      detail: `${majority(voters.length)} of the ${voters.length} voters must respond.${lost.length ? ` Unresponsive: ${list(lost, called)}.` : ""}`,
+      remedy: "Restart them with their data. Only if they are permanently lost, create a new cluster from a surviving member with pando recover.",
     },
   ];
 }
@@ -88,7 +88,7 @@ function halted(machines, called) {
       level: "bad",
       title: `The state machines of ${called.get(id) ?? "a member"} have stopped`,
       detail: `At entry ${each.haltedIndex}: ${each.trouble}`,
-      remedy: "Start the member with a program that can carry this entry out, or, where all members stop there, have them skip it.",
+      remedy: "Restart the member with an application version that can apply this entry. If all members halt at this entry, you can skip it instead.",
     }));
 }
 
@@ -103,9 +103,9 @@ function silent(status, called) {
       const since = member.lastContactMs === null ? "" : ` for ${span(member.lastContactMs)}`;
       return {
         level: "warning",
-        title: `${name} is silent`,
-        detail: `It has not been heard of${since}. The others go on. ${leftToLose(status)}`,
-        remedy: "Start it again with its data, or see to its network. If it is lost for good, remove it.",
+        title: `${name} is unresponsive`,
+        detail: `The member has not responded${since}. The other members are still working. ${leftToLose(status)}`,
+        remedy: "Restart it with its data, or check its network. If it is permanently lost, remove it.",
       };
     });
 }
@@ -113,13 +113,13 @@ function silent(status, called) {
 function leftToLose(status) {
   const voters = status.members.filter(votes);
   const spare = voters.filter(answers).length - majority(voters.length);
-  return spare <= 0 ? "If one more voter is lost, nothing can be appended." : `${counted(spare, "more voter", "more voters")} may be lost.`;
+  return spare <= 0 ? "If one more voter fails, appends will be blocked." : `${counted(spare, "more voter", "more voters")} can fail.`;
 }
 
 const FAILURES = new Map([
-  ["failure", "Something has failed on this member"],
+  ["failure", "This member reported a failure"],
   ["slow-disk", "The disk of this member is slow"],
-  ["full-disk", "The disk of this member has, or had, no room"],
+  ["full-disk", "The disk of this member is or was full"],
 ]);
 
 /** The latest failure that the member has noted, of its disk for instance. */
@@ -133,7 +133,7 @@ function failed(events) {
       level: "warning",
       title: FAILURES.get(latest.type),
       detail: latest.detail,
-      remedy: "Its log says more. See to the disk and its free space.",
+      remedy: "See the member's log output for details. Check the disk and its free space.",
     },
   ];
 }
@@ -145,7 +145,7 @@ function slow(status, called) {
       level: "warning",
       title: `${called.get(member.id)} is far behind`,
       detail: `${counted(member.lag, "entry", "entries")} behind the leader: its disk or its network is slower than the others'.`,
-      remedy: "It catches up by itself where it can. See what else its machine does.",
+      remedy: "The member catches up automatically if it can. Check its host for other load.",
     }));
 }
 

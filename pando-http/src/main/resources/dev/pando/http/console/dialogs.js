@@ -31,7 +31,7 @@ export function confirmOrder({ title, text, verb, danger = false, act }) {
 
 /** A server's problem as a person reads it. */
 export function inWords(problem) {
-  const doubt = problem.mayHaveTakenEffect ? "It may have been done all the same: look before you try again." : "";
+  const doubt = problem.mayHaveTakenEffect ? "The operation may still have taken effect. Check before you retry." : "";
   return [problem.detail || problem.title || problem.message, problem.whatToDo, doubt].filter(Boolean).join(" ");
 }
 
@@ -62,8 +62,8 @@ export function askToken(reason, given) {
     given(input.value.trim());
   };
   const later = el("button", { type: "button", click: () => dialog.close() }, "Cancel");
-  const form = el("form", { submit }, el("p", {}, reason), input, el("div", { class: "buttons" }, later, el("button", { type: "submit", class: "primary" }, "Use it")));
-  const dialog = open("The member's token", form);
+  const form = el("form", { submit }, el("p", {}, reason), input, el("div", { class: "buttons" }, later, el("button", { type: "submit", class: "primary" }, "Use token")));
+  const dialog = open("Enter the HTTP token", form);
   input.focus();
 }
 

@@ -4,7 +4,7 @@ import { el, keep, say, set } from "./dom.js";
 import { names } from "./names.js";
 
 /** Of another member, which is called here as it is everywhere on the page. */
-const HEARD = { silent: "does not answer.", heard: "answers again." };
+const HEARD = { silent: "is not responding.", heard: "is responding again." };
 
 export class History {
   #list;
@@ -74,7 +74,7 @@ function everybody({ voters, learners, replicas }, name) {
 }
 
 function election({ term, leader }, name) {
-  return leader === null ? `Nobody leads in term ${term} yet.` : `${name(leader)} leads in term ${term}.`;
+  return leader === null ? `Term ${term} has no leader yet.` : `${name(leader)} is the leader in term ${term}.`;
 }
 
 function changed(former, latter, name) {
@@ -83,12 +83,12 @@ function changed(former, latter, name) {
   const changes = [];
   for (const [id, role] of after) {
     if (before.get(id) !== role) {
-      changes.push(`${name(id)} ${{ voters: "is a voter now", learners: "joins", replicas: "is a read replica now" }[role]}`);
+      changes.push(`${name(id)} ${{ voters: "is now a voter", learners: "is joining", replicas: "is now a read replica" }[role]}`);
     }
   }
   for (const id of before.keys()) {
     if (!after.has(id)) {
-      changes.push(`${name(id)} is a member no more`);
+      changes.push(`${name(id)} is no longer a member`);
     }
   }
   return changes;

@@ -108,7 +108,7 @@ export class LogView {
 
   #setFollowing(on) {
     set(this.#follow, "aria-pressed", String(on));
-    say(this.#follow, on ? "Following" : "Follow the end");
+    say(this.#follow, on ? "Following" : "Follow new entries");
   }
 
   /** Who scrolls back wants to read: nothing moves then. */
@@ -147,13 +147,13 @@ export class LogView {
   async #goTo(index) {
     const { entries: found } = await entries(Math.max(index, 1), AT_ONCE, MAX_BYTES);
     this.#list.append(...found.map((entry) => this.#row(entry)));
-    say(this.#note, found.length ? `From entry ${count(index)} on` : `The log ends at entry ${count(this.#end)}`);
+    say(this.#note, found.length ? `Starting at entry ${count(index)}` : `The log ends at entry ${count(this.#end)}`);
   }
 
   async #searchBack(wanted, search) {
     let found = 0;
     let looked = 0;
-    const tell = (state) => say(this.#note, `${counted(found, "entry", "entries")} found, the latest first. ${state}`);
+    const tell = (state) => say(this.#note, `${counted(found, "entry", "entries")} found, newest first. ${state}`);
     for await (const part of lookBack(this.#end, matcher(wanted))) {
       if (this.#search !== search) {
         return;
@@ -162,12 +162,12 @@ export class LogView {
       const fits = part.found.slice(0, MAX_FOUND - found);
       found += fits.length;
       this.#list.append(...fits.map((entry) => this.#row(entry)));
-      tell(`Looked through ${count(looked)} so far …`);
+      tell(`Searched ${count(looked)} so far …`);
       if (found === MAX_FOUND) {
-        tell("There may be more: search for something rarer.");
+        tell("There may be more matches. Try a more specific search.");
         return;
       }
     }
-    tell(`Looked through all ${count(looked)} that the log still has.`);
+    tell(`Searched all ${count(looked)} entries still in the log.`);
   }
 }

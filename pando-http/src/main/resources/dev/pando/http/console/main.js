@@ -77,7 +77,7 @@ function showCluster(status, called) {
   members.show(status, called, own?.id);
   timeline.show(watch.events);
   tellFacts(status);
-  say($("seen-by"), own ? `as ${own.address} sees it` : "");
+  say($("seen-by"), own ? `as seen by ${own.address}` : "");
 }
 
 function showFigures(status) {
@@ -97,14 +97,14 @@ function tellFacts(status) {
 function unanswered(problem) {
   if (problem.status === UNAUTHORIZED) {
     askOnce();
-    return { level: "warning", title: "This member wants its token", detail: inWords(problem), remedy: "" };
+    return { level: "warning", title: "This member requires a token", detail: inWords(problem), remedy: "" };
   }
-  const since = watch.answeredAt === null ? "" : ` What you see is ${span(Date.now() - watch.answeredAt)} old.`;
+  const since = watch.answeredAt === null ? "" : ` The data shown is ${span(Date.now() - watch.answeredAt)} old.`;
   return {
     level: "bad",
-    title: problem.status === 0 ? "This member does not answer" : problem.title,
+    title: problem.status === 0 ? "This member is not responding" : problem.title,
     detail: `${inWords(problem)}${since}`,
-    remedy: "The others may well go on: open the console of one of them.",
+    remedy: "The rest of the cluster may still be working. Open another member's console.",
   };
 }
 
@@ -118,7 +118,7 @@ function askOnce() {
 }
 
 function askForToken() {
-  askToken("It stands in the file that the member was given with --http-token-file. This tab keeps it until it is closed.", (given) => {
+  askToken("The token is the first line of the member's --http-token-file. It is kept until you close this tab.", (given) => {
     token.set(given);
     asked = false;
     askMember();

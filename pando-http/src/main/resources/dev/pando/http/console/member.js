@@ -23,21 +23,21 @@ export function share({ matchIndex, lag }) {
 /** How it is doing, in a word or two. */
 export function condition(member) {
   if (!answers(member)) {
-    return member.lastContactMs === null ? "silent" : `silent for ${span(member.lastContactMs)}`;
+    return member.lastContactMs === null ? "unresponsive" : `no reply for ${span(member.lastContactMs)}`;
   }
   if (member.role === "leader") {
-    return "leads";
+    return "leading";
   }
   if (member.state === "unknown") {
-    return "no news";
+    return "unknown";
   }
   if (member.role === "learner") {
-    return `joins, ${Math.floor(share(member) * 100)} %`;
+    return `joining, ${Math.floor(share(member) * 100)} %`;
   }
   if (member.lag > IN_STEP) {
     return `${brief(member.lag)} behind`;
   }
-  return votes(member) ? "follows" : "reads only";
+  return votes(member) ? "following" : "read-only";
 }
 
 /** By address, so that everybody keeps their place while leaders come and go. */

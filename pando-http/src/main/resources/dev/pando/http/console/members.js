@@ -45,9 +45,9 @@ export class Members {
       el("th", { scope: "row" }, el("span", { class: "address" }), el("small", { title: id }, id.slice(0, 8)), el("em", {}, "serves this page")),
       el("td", { "data-label": "Role" }),
       el("td", { "data-label": "State" }),
-      el("td", { "data-label": "Log up to", class: "number" }),
+      el("td", { "data-label": "Match index", class: "number" }),
       el("td", { "data-label": "Behind", class: "number" }),
-      el("td", { "data-label": "Last heard", class: "number" }),
+      el("td", { "data-label": "Last contact", class: "number" }),
       el("td", { class: "orders" }, order("transfer"), order("vote"), order("remove")),
     );
   }
@@ -89,10 +89,10 @@ export class Members {
   #transfer(member) {
     const name = this.#called.get(member.id);
     return {
-      title: `Have ${name} lead?`,
-      text: ["Appends wait for a few milliseconds until it leads, and go on then. The quorum stays as it is."],
+      title: `Transfer leadership to ${name}?`,
+      text: ["Appends pause for a few milliseconds during the transfer. The quorum does not change."],
       verb: "Make leader",
-      act: () => this.#act(transfer(member.id), `${name} leads.`),
+      act: () => this.#act(transfer(member.id), `${name} is the leader.`),
     };
   }
 
@@ -101,10 +101,10 @@ export class Members {
     const { members, rosterIndex } = this.#status;
     if (votes(member)) {
       const { safe, text } = consequence(members, { lost: member.id });
-      const leads = member.role === "leader" ? ["It leads, and hands leadership over first."] : [];
+      const leads = member.role === "leader" ? ["This member is the leader, and transfers leadership first."] : [];
       return {
         title: `Demote ${name}?`,
-        text: ["It stays a member, as a read replica: it receives the log, has no vote, and nobody waits for it.", text, ...leads],
+        text: ["The member becomes a read replica: it receives the log, but does not vote or count towards the quorum.", text, ...leads],
         verb: `Demote ${name}`,
         danger: !safe,
         act: () => this.#act(demote(member.id, rosterIndex), `${name} is a read replica.`),
@@ -121,11 +121,11 @@ export class Members {
   #remove(member) {
     const name = this.#called.get(member.id);
     const notes = [
-      "It stops, and its data can't be used again. To have it away for a while only, stop it instead.",
-      votes(member) ? consequence(this.#status.members, { lost: member.id }).text : "It has no vote: the quorum stays as it is.",
+      "The member stops, and its data cannot be reused. To take it offline temporarily, stop its process instead.",
+      votes(member) ? consequence(this.#status.members, { lost: member.id }).text : "It does not vote, so the quorum does not change.",
     ];
     if (member.id === this.#own) {
-      notes.push("It serves this page, which ends with it: open the console of another member.");
+      notes.push("This member serves this page, which will stop working. Open another member's console afterwards.");
     }
     return {
       title: `Remove ${name} from the cluster?`,
@@ -145,11 +145,11 @@ export class Members {
     const via = this.#status?.members.find((member) => member.id === this.#own)?.address ?? "HOST:PORT";
     showCommand(
       "Add a member",
-      "Run this where the new member is to live:",
+      "Run this on the new member's host:",
       `pando join --listen :10240 --data pando-data/new --via ${via}`,
       [
         "It appears here as a learner, receives the log, and becomes a voter when it has caught up.",
-        "Take another port if that one is in use there, and the same security options as the other members have.",
+        "Choose another port if this one is in use, and add the same security options as on the other members.",
       ],
     );
   }

@@ -4,7 +4,7 @@
 // eslint-disable-next-line no-control-regex
 const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
 
-const KINDS = { config: "the members changed", noop: "a leader began its term, or a client kept its session", session: "a session was opened" };
+const KINDS = { config: "the membership changed", noop: "a leader began its term, or a client renewed its session", session: "a session was opened" };
 
 /** The first so many characters of an entry, as text or hex. */
 export function shown(entry, form, limit) {

@@ -17,19 +17,19 @@ export function consequence(members, change) {
   const after = votersAfter(members, change);
   const answering = after.filter(answers).length;
   const needed = majority(after.length);
-  const count = after.length === before ? `There are ${before} voters, as before` : `${before} voters become ${after.length}`;
+  const count = after.length === before ? `There are ${before} voters, as before` : `The number of voters changes from ${before} to ${after.length}`;
   if (after.length === 0) {
-    return { safe: false, text: "No voter would be left. The cluster refuses that." };
+    return { safe: false, text: "No voter would be left, so the cluster rejects this change." };
   }
   if (answering < needed) {
     return {
       safe: false,
-      text: `${count}, of which ${needed} have to answer, and ${answering === 1 ? "only 1 does" : `only ${answering} do`}: nothing could be appended any more.`,
+      text: `${count}. A quorum needs ${needed} to respond, but ${answering === 1 ? "only 1 does" : `only ${answering} do`}, so appends would be blocked.`,
     };
   }
   const spare = answering - needed;
   return {
     safe: spare > 0,
-    text: `${count}. ${spare === 0 ? "After that none of those that answer may be lost" : `After that any ${spare === 1 ? "one" : spare} of those that answer may be lost`}.`,
+    text: `${count}. ${spare === 0 ? "The cluster then cannot tolerate another voter failure" : `Any ${spare === 1 ? "one" : spare} of the responding voters can then fail`}.`,
   };
 }

@@ -13,9 +13,9 @@ export class Verdict {
   show([worst, ...others], summary) {
     const [title, detail, remedy, also] = this.#box.children;
     set(this.#box, "data-level", worst?.level ?? "good");
-    say(title, worst?.title ?? "All is well");
+    say(title, worst?.title ?? "The cluster is healthy");
     say(detail, worst?.detail ?? summary);
     say(remedy, worst?.remedy ?? "");
-    say(also, others.length ? `Besides: ${others.map((other) => other.title).join("; ")}.` : "");
+    say(also, others.length ? `Also: ${others.map((other) => other.title).join("; ")}.` : "");
   }
 }

@@ -2,26 +2,26 @@ package dev.pando.http;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How much the bodies may take that are being read, all of them together. Thread-safe. */
-final class BodyRoom {
+/** Limits the total memory used by buffered request bodies. Thread-safe. */
+final class BodyBudget {
     private final long maxBytes;
     private final AtomicLong held = new AtomicLong();
 
-    BodyRoom(long maxBytes) {
+    BodyBudget(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** What one of them takes. */
+    /** One request body's reservation. */
     final class Share implements AutoCloseable {
         private long bytes;
         private boolean isClosed;
 
         /**
-         * It takes so much now, instead of what it took.
+         * Resizes the reservation. A body of any size is admitted if no other body holds a reservation.
          *
-         * @throws ProblemException if there is no room; one body of any size has some where there is no other
+         * @throws ProblemException if the limit would be exceeded
          */
-        synchronized void holds(long now) {
+        synchronized void resize(long now) {
             if (isClosed || now == bytes) {
                 return;
             }
@@ -30,12 +30,12 @@ final class BodyRoom {
                 held.addAndGet(bytes - now);
                 throw new ProblemException(
                         Problem.OVERLOADED,
-                        "Requests of " + others + " bytes are under way, and no more than " + maxBytes + " may be.");
+                        "Other request bodies already use " + others + " bytes of the " + maxBytes + " bytes that this member buffers.");
             }
             bytes = now;
         }
 
-        /** Gives all of it back. Idempotent. */
+        /** Releases the reservation. Idempotent. */
         @Override
         public synchronized void close() {
             held.addAndGet(-bytes);
@@ -46,7 +46,7 @@ final class BodyRoom {
 
     Share share(long bytes) {
         Share share = new Share();
-        share.holds(bytes);
+        share.resize(bytes);
         return share;
     }
 }

@@ -7,72 +7,72 @@ import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
-/** How the cluster is doing, asked for once for all who want to know it at the same time. Thread-safe. */
-final class Statuses {
-    /** Those who ask within so long get the same answer. */
+/** Fetches the cluster status, and shares one request among concurrent callers. Thread-safe. */
+final class StatusCache {
+    /** Callers within this interval share one result. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Member member;
     private final Scheduler scheduler;
-    private final Shared<Status> recent;
-    private final Shared<byte[]> recentJson;
+    private final CoalescedRequest<Status> recent;
+    private final CoalescedRequest<byte[]> recentJson;
 
-    Statuses(Service service) {
+    StatusCache(ServerContext service) {
         this.member = service.member();
         this.scheduler = service.scheduler();
-        this.recent = new Shared<>(member::clusterStatus, FRESH_NANOS, service.nanoTime());
-        this.recentJson = new Shared<>(this::ask, FRESH_NANOS, service.nanoTime());
+        this.recent = new CoalescedRequest<>(member::clusterStatus, FRESH_NANOS, service.nanoTime());
+        this.recentJson = new CoalescedRequest<>(this::fetchJson, FRESH_NANOS, service.nanoTime());
     }
 
-    /** Of a moment ago, perhaps. */
+    /** Returns the status, possibly from the cache. */
     CompletableFuture<Status> recent() {
-        return recent.ask();
+        return recent.get();
     }
 
-    /** As a JSON object. */
-    CompletableFuture<byte[]> ask() {
+    /** Fetches the status as JSON, bypassing the cache. */
+    CompletableFuture<byte[]> fetchJson() {
         return member.clusterStatus()
                 .thenApply(status -> Json.bytes(StatusJson.status(
                         status, member.self().id(), member.log().syncs())));
     }
 
-    /** One every so often, to one client: the latest, if it is slow. */
-    final class Watch implements Outflow.Source {
+    /** Streams the status to one client at a fixed interval. A slow client receives only the latest status. */
+    final class Watch implements StreamingResponse.Source {
         private final Format format;
         private final long everyMs;
-        private @Nullable Outflow outflow;
+        private @Nullable StreamingResponse outflow;
 
         // Guarded by this.
         private byte @Nullable [] ready;
         private Scheduler.@Nullable Task timer;
-        private boolean isOver;
+        private boolean isEnded;
 
         Watch(Format format, long everyMs) {
             this.format = format;
             this.everyMs = everyMs;
         }
 
-        void begin(Outflow to) {
+        void begin(StreamingResponse to) {
             outflow = to;
             to.begin();
-            look();
+            poll();
         }
 
-        private void look() {
-            CompletableFuture<?> unused = recentJson.ask().whenComplete((status, failure) -> {
+        private void poll() {
+            CompletableFuture<?> unused = recentJson.get().whenComplete((status, failure) -> {
                 synchronized (this) {
-                    if (isOver) {
+                    if (isEnded) {
                         return;
                     }
                     ready = status;
-                    timer = scheduler.schedule(this::look, everyMs, TimeUnit.MILLISECONDS);
+                    timer = scheduler.schedule(this::poll, everyMs, TimeUnit.MILLISECONDS);
                 }
                 java.util.Objects.requireNonNull(outflow).iterate();
             });
         }
 
         @Override
-        public synchronized Outflow.@Nullable Piece next() {
+        public synchronized StreamingResponse.@Nullable Piece next() {
             byte[] status = ready;
             if (status == null) {
                 return null;
@@ -80,12 +80,12 @@ final class Statuses {
             ready = null;
             java.io.ByteArrayOutputStream out = new java.io.ByteArrayOutputStream();
             format.write(out, 0, status);
-            return Outflow.Piece.of(out.toByteArray());
+            return StreamingResponse.Piece.of(out.toByteArray());
         }
 
         @Override
         public synchronized void ended() {
-            isOver = true;
+            isEnded = true;
             Scheduler.Task next = timer;
             if (next != null) {
                 next.cancel();

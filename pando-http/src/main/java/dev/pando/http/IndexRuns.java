@@ -6,8 +6,8 @@ import dev.pando.Appended;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where payloads stand that were appended one after the other. For one thread at a time. */
-final class Runs {
+/** The log positions of a sequence of appends, stored as runs of consecutive indexes. Not thread-safe. */
+final class IndexRuns {
     private static final int MAX_RUNS = 10_000;
 
     private final List<Run> runs = new ArrayList<>();
@@ -16,7 +16,7 @@ final class Runs {
     private long lastIndex;
     private boolean hasMore;
 
-    /** Neighbours in the log, of one term. */
+    /** Consecutive log entries of one term. */
     private static final class Run {
         private final long index;
         private final long term;

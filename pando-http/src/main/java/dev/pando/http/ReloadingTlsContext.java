@@ -19,33 +19,33 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
- * TLS by the same files as at the member's own port: who this end is, and whom it trusts. Whoever shows no certificate is let in as well,
- * and needs a token. Thread-safe.
+ * The HTTP server's TLS context. Uses the same kind of certificate, key and CA files as the member's own port, and
+ * reloads them when they change. A client without a certificate may connect, but then needs a token. Thread-safe.
  */
-final class Certificates extends SslContextFactory.Server {
-    /** By what a connection was found to be trusted. */
+final class ReloadingTlsContext extends SslContextFactory.Server {
+    /** TLS session attribute that caches the credentials against which the client's certificate was verified. */
     private static final String TRUSTED_BY = "dev.pando.trusted-by";
 
     private final CredentialFiles files;
-    private final AtomicBoolean isLooking = new AtomicBoolean();
+    private final AtomicBoolean isReloading = new AtomicBoolean();
 
-    /** @throws StartException if the files can't be used */
-    Certificates(TlsOptions options) {
+    /** @throws StartException if the TLS files are unusable */
+    ReloadingTlsContext(TlsOptions options) {
         try {
             this.files = new CredentialFiles(options, null);
         } catch (UnusableFileException e) {
-            throw new StartException("HTTP can't be served with TLS. " + e.getMessage(), e);
+            throw new StartException("Cannot start the HTTP server with TLS. " + e.getMessage(), e);
         }
     }
 
-    /** Has the files looked at every so often, on a thread of its own: a disk may be slow. */
+    /** Checks the files for changes periodically. Each check runs on its own thread, because the disk may be slow. */
     void watch(Scheduler scheduler, String threadName) {
         long everyMs = files.options().checkInterval().toMillis();
         scheduler.schedule(
                 () -> {
                     watch(scheduler, threadName);
-                    if (!isLooking.getAndSet(true)) {
-                        Thread thread = new Thread(this::look, threadName);
+                    if (!isReloading.getAndSet(true)) {
+                        Thread thread = new Thread(this::reloadFiles, threadName);
                         thread.setDaemon(true);
                         thread.start();
                     }
@@ -54,11 +54,11 @@ final class Certificates extends SslContextFactory.Server {
                 TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    private void reloadFiles() {
         try {
             files.refreshAnew();
         } finally {
-            isLooking.set(false);
+            isReloading.set(false);
         }
     }
 
@@ -72,7 +72,7 @@ final class Certificates extends SslContextFactory.Server {
         return newSSLEngine();
     }
 
-    /** Whether it comes from somebody who has shown a certificate that is trusted now: a client's, or a member's. */
+    /** Returns whether the request's sender presented a client or member certificate that is currently trusted. */
     boolean trusts(Request request) {
         EndPoint.SslSessionData tls =
                 request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData();

@@ -8,9 +8,12 @@ import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 
-/** TLS that tells a {@link ClientEndPoint} how much text has come, as it sees itself where there is no TLS. */
-final class CountedTls extends SslConnectionFactory {
-    CountedTls(Certificates certificates, String protocol) {
+/**
+ * Creates TLS connections that report the plaintext bytes received to their {@link ClientEndPoint}. Without TLS, the
+ * endpoint counts them itself.
+ */
+final class CountingTlsFactory extends SslConnectionFactory {
+    CountingTlsFactory(ReloadingTlsContext certificates, String protocol) {
         super(certificates, protocol);
     }
 

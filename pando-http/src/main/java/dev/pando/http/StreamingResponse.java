@@ -11,10 +11,11 @@ import org.eclipse.jetty.util.IteratingCallback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response that goes on for as long as something comes. What is next is asked for when the client has taken what was before, so that
- * a slow one holds up nobody and piles up nothing. {@link #iterate} says that there may be more; any thread may call it.
+ * A streaming response. It pulls the next chunk from its source only after the previous one was written, so a slow
+ * client blocks no other client and builds no backlog. Any thread may call {@link #iterate} to signal that more data
+ * may be available.
  */
-final class Outflow extends IteratingCallback {
+final class StreamingResponse extends IteratingCallback {
     private static final byte[] PROBLEM_EVENT = "event: problem\n".getBytes(US_ASCII);
 
     private final Exchange exchange;
@@ -22,27 +23,28 @@ final class Outflow extends IteratingCallback {
     private final Callback callback;
     private final Format format;
     private final Source source;
-    private final Followers followers;
+    private final ActiveStreams followers;
 
     private volatile long lastWriteNanos = System.nanoTime();
-    private volatile boolean isSilent;
+    private volatile boolean isKeepAliveDue;
     private volatile @Nullable ProblemException end;
     private boolean isLastWritten;
 
-    /** What is told. Both methods are called by one thread at a time, and never block. */
+    /** Produces a stream's data. Its methods are called by one thread at a time, and must not block. */
     interface Source {
         /**
-         * What comes next; null if there is nothing for now: then {@link Outflow#iterate} is called when there is.
+         * Returns the next chunk, or null if none is available. After returning null, the source calls
+         * {@link StreamingResponse#iterate} when it has more.
          *
-         * @throws ProblemException where it ends before its time
+         * @throws ProblemException to end the stream with an error
          */
         @Nullable Piece next();
 
-        /** Nobody asks any more. */
+        /** Called when the stream has ended. No more chunks are requested. */
         void ended();
     }
 
-    /** @param isLast whether the response ends with it */
+    /** @param isLast whether this chunk ends the response */
     record Piece(ByteBuffer bytes, boolean isLast) {
         static final Piece END = new Piece(ByteBuffer.allocate(0), true);
 
@@ -51,13 +53,13 @@ final class Outflow extends IteratingCallback {
         }
     }
 
-    Outflow(
+    StreamingResponse(
             Exchange exchange,
             Response response,
             Callback callback,
             Format format,
             Source source,
-            Followers followers) {
+            ActiveStreams followers) {
         this.exchange = exchange;
         this.response = response;
         this.callback = callback;
@@ -70,7 +72,7 @@ final class Outflow extends IteratingCallback {
         return exchange.request();
     }
 
-    /** Begins, if there is room for one more. */
+    /** Starts the stream, or sends an error if the limit on streams is reached. */
     void begin() {
         try {
             followers.add(this);
@@ -82,15 +84,18 @@ final class Outflow extends IteratingCallback {
         iterate();
     }
 
-    /** Has the client see that the connection is there, and the server whether the client is, where nothing was written for so long. */
-    void keepAlive(long nowNanos, long silenceNanos) {
-        if (nowNanos - lastWriteNanos >= silenceNanos) {
-            isSilent = true;
+    /**
+     * Sends a keep-alive if the stream has been idle for the given time. The client learns that the connection is
+     * alive, and the server detects a client that is gone.
+     */
+    void keepAlive(long nowNanos, long keepAliveNanos) {
+        if (nowNanos - lastWriteNanos >= keepAliveNanos) {
+            isKeepAliveDue = true;
             iterate();
         }
     }
 
-    /** Ends it before its time: the client is told why. */
+    /** Ends the stream early with an error. */
     void end(ProblemException why) {
         end = why;
         iterate();
@@ -102,13 +107,13 @@ final class Outflow extends IteratingCallback {
             return Action.SUCCEEDED;
         }
         Piece piece = nextOrProblem();
-        if (piece == null && isSilent) {
-            piece = Piece.of(format.pause());
+        if (piece == null && isKeepAliveDue) {
+            piece = Piece.of(format.keepAlive());
         }
         if (piece == null) {
             return Action.IDLE;
         }
-        isSilent = false;
+        isKeepAliveDue = false;
         isLastWritten = piece.isLast();
         lastWriteNanos = System.nanoTime();
         response.write(piece.isLast(), piece.bytes(), this);
@@ -127,7 +132,10 @@ final class Outflow extends IteratingCallback {
         }
     }
 
-    /** Lines can't tell it: they break off, which clients notice. */
+    /**
+     * Returns a final problem event. Newline-delimited JSON cannot carry an error, so that kind of stream is aborted
+     * instead, which clients detect.
+     */
     private Piece last(ProblemException why) {
         if (!response.isCommitted() || format == Format.LINES) {
             throw why;

@@ -5,9 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** How much of the log may be on its way from disk to clients, all together. Who finds no room waits in line for it. Thread-safe. */
-final class ReadRoom {
-    /** So much is read at a time, or one entry that is larger. */
+/**
+ * Limits the total memory used by log entries that are being read from disk and sent to clients. Readers wait in FIFO
+ * order for capacity. Thread-safe.
+ */
+final class ReadBudget {
+    /** Bytes read per chunk. A single larger entry is still read whole. */
     static final int PIECE_BYTES = 256 << 10;
 
     private static final long MAX_BYTES = 128 << 20;
@@ -20,37 +23,38 @@ final class ReadRoom {
 
     private record Waiter(long bytes, CompletableFuture<Void> entered) {}
 
-    ReadRoom() {
+    ReadBudget() {
         this(MAX_BYTES);
     }
 
-    ReadRoom(long maxBytes) {
+    ReadBudget(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
     /**
-     * What reading a piece may take: what the member reads ahead, and the last entry as it is, as JSON, and once more where that is put
-     * together.
+     * Returns the most memory that reading one chunk can use: the member's read-ahead, plus the last entry in raw form,
+     * as JSON, and copied into the chunk.
      */
-    static long mostBytes(int maxEntryBytes) {
+    static long maxChunkBytes(int maxEntryBytes) {
         return Math.min(4L * (PIECE_BYTES + maxEntryBytes), MAX_BYTES / 4);
     }
 
     /**
-     * Completes when there is room, which then is taken; in the order of these calls. Who does not want it any more completes it before.
+     * Reserves memory. The futures complete in call order as capacity becomes available. To give up waiting, complete
+     * the future yourself.
      *
-     * @param bytes no more than there can be
+     * @param bytes must not exceed the total budget
      */
-    CompletableFuture<Void> take(long bytes) {
+    CompletableFuture<Void> reserve(long bytes) {
         Waiter waiter = new Waiter(bytes, new CompletableFuture<>());
         synchronized (this) {
             waiting.add(waiter);
         }
-        giveBack(0);
+        release(0);
         return waiter.entered();
     }
 
-    void giveBack(long bytes) {
+    void release(long bytes) {
         List<Waiter> entering = new ArrayList<>();
         synchronized (this) {
             held -= bytes;
@@ -62,7 +66,7 @@ final class ReadRoom {
         }
         for (Waiter waiter : entering) {
             if (!waiter.entered().complete(null)) {
-                giveBack(waiter.bytes());
+                release(waiter.bytes());
             }
         }
     }

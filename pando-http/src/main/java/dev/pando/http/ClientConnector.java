@@ -9,11 +9,11 @@ import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 
-/** Where clients connect, each with a {@link ClientEndPoint}. */
-final class Port extends ServerConnector {
+/** The server's connector, which creates a {@link ClientEndPoint} for each connection. */
+final class ClientConnector extends ServerConnector {
     private final Connections connections;
 
-    Port(Server server, Connections connections, ConnectionFactory... protocols) {
+    ClientConnector(Server server, Connections connections, ConnectionFactory... protocols) {
         super(server, 1, 1, protocols);
         this.connections = connections;
     }

@@ -5,18 +5,18 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** How often each address has sent a wrong token lately. Who has done so too often is answered late for a while. Thread-safe. */
-final class WrongTokens {
+/** Counts recent invalid tokens per address, so that responses to repeat offenders can be delayed. Thread-safe. */
+final class InvalidTokenTracker {
     static final int MAX_WRONG = 10;
     private static final int MAX_ADDRESSES = 10_000;
     private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LongSupplier nanoTime;
 
-    /** Guarded by this; the eldest goes first. */
+    /** Guarded by this. The oldest entry is evicted first. */
     private final Map<String, Count> counts = new LinkedHashMap<>();
 
-    /** Those of a minute that began with the first. */
+    /** The invalid tokens in a one-minute window that starts with the first of them. */
     private static final class Count {
         private final long beganNanos;
         private int wrong;
@@ -26,7 +26,7 @@ final class WrongTokens {
         }
     }
 
-    WrongTokens(LongSupplier nanoTime) {
+    InvalidTokenTracker(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
@@ -44,7 +44,7 @@ final class WrongTokens {
         }
     }
 
-    /** Whether it has sent more than anybody does by mistake. */
+    /** Returns whether the address has sent too many invalid tokens for it to be a mistake. */
     synchronized boolean areTooMany(String address) {
         Count count = counts.get(address);
         return count != null && count.wrong >= MAX_WRONG && nanoTime.getAsLong() - count.beganNanos < WINDOW_NANOS;

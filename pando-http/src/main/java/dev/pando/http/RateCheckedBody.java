@@ -2,8 +2,11 @@ package dev.pando.http;
 
 import org.eclipse.jetty.io.Content;
 
-/** A body that has to come fast enough: otherwise it fails as soon as more of it comes. That connections don't stand still others see to. */
-record PacedBody(Content.Source body, Pace pace) implements Content.Source {
+/**
+ * A request body that fails on its next chunk if it is arriving too slowly. A connection that stalls completely is
+ * handled by the idle timeout instead.
+ */
+record RateCheckedBody(Content.Source body, MinimumRate pace) implements Content.Source {
 
     @Override
     public Content.Chunk read() {
@@ -25,7 +28,7 @@ record PacedBody(Content.Source body, Pace pace) implements Content.Source {
         body.demand(callback);
     }
 
-    /** Nobody reads on. The request itself must not fail: it is still to be answered. */
+    /** Ignores the reader's failure. Failing the request itself would prevent sending the error response. */
     @Override
     public void fail(Throwable failure) {}
 }

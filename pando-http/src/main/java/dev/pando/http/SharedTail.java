@@ -7,10 +7,10 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of the log, read once and written once for all who follow it, so that thousands of them cost the member no more than one.
- * While nobody follows, nothing is read. Thread-safe.
+ * Reads and encodes newly committed entries once for all streams that follow the log, so that thousands of streams cost
+ * the member no more than one. Reads nothing while there are no streams. Thread-safe.
  */
-final class Tail {
+final class SharedTail {
     private static final int MAX_LINES = 10_000;
     private static final long MAX_BYTES = 4 << 20;
 
@@ -22,7 +22,7 @@ final class Tail {
     private int followers;
     private @Nullable Reader reader;
 
-    Tail(Log log, Executor executor) {
+    SharedTail(Log log, Executor executor) {
         this.log = log;
         this.executor = executor;
         this.lines = new RecentLines(executor, MAX_LINES, MAX_BYTES);
@@ -56,13 +56,16 @@ final class Tail {
         log.publisher(from, executor).subscribe(next);
     }
 
-    private synchronized boolean isCurrent(Reader who) {
-        return reader == who;
+    private synchronized boolean isCurrent(Reader candidate) {
+        return reader == candidate;
     }
 
-    /** Overtaken by a snapshot: what follows the log reads on behind it, or hears of it there. */
-    private synchronized void restart(Reader who) {
-        if (reader == who) {
+    /**
+     * Restarts at the end of the log after compaction overtook the reader. Each stream then reads the skipped entries
+     * itself, or gets the compaction error there.
+     */
+    private synchronized void restart(Reader candidate) {
+        if (reader == candidate) {
             read();
         }
     }
@@ -90,7 +93,7 @@ final class Tail {
         @Override
         public void onNext(Entry entry) {
             byte[] json = EntryJson.of(entry);
-            synchronized (Tail.this) {
+            synchronized (SharedTail.this) {
                 if (isCurrent(this)) {
                     lines.add(json);
                 }
@@ -102,7 +105,7 @@ final class Tail {
             if (cause instanceof dev.pando.CompactedException) {
                 restart(this);
             }
-            // Otherwise the member has stopped: the server ends all who follow.
+            // Any other error means that the member has stopped, and the server ends all streams.
         }
 
         @Override

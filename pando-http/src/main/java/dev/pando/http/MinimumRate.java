@@ -1,0 +1,47 @@
+package dev.pando.http;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Enforces a minimum transfer rate for a request body. Otherwise a client could hold memory indefinitely by trickling
+ * bytes, without ever reaching the idle timeout. Not thread-safe.
+ */
+final class MinimumRate {
+    /** Time allowed regardless of how few bytes have arrived. */
+    static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    static final int MIN_BYTES_PER_SECOND = 16 << 10;
+
+    private final LongSupplier nanoTime;
+    private long beganNanos;
+    private long bytes;
+
+    /** Starts measuring now. */
+    MinimumRate(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        restart();
+    }
+
+    /** Restarts the measurement. */
+    void restart() {
+        beganNanos = nanoTime.getAsLong();
+        bytes = 0;
+    }
+
+    /**
+     * Records received bytes.
+     *
+     * @throws ProblemException if the transfer is too slow
+     */
+    void received(int count) {
+        bytes += count;
+        long allowedNanos = GRACE_NANOS + bytes * TimeUnit.SECONDS.toNanos(1) / MIN_BYTES_PER_SECOND;
+        long tookNanos = nanoTime.getAsLong() - beganNanos;
+        if (tookNanos > allowedNanos) {
+            throw new ProblemException(
+                    Problem.TOO_SLOW,
+                    bytes + " bytes of the request body arrived in " + TimeUnit.NANOSECONDS.toSeconds(tookNanos) + " s, which is too slow.");
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package dev.pando.http;
+
+import dev.pando.Member;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.eclipse.jetty.util.thread.Scheduler;
+
+/**
+ * The resources that all endpoints of a server share.
+ *
+ * @param executor the server's thread pool; its tasks must not block
+ * @param bodies the memory budget for request bodies
+ * @param reading the memory budget for reading older entries
+ * @param map empty if the member runs no map, so that clients append to the log directly
+ * @param nanoTime the clock for client timeouts
+ * @param limits the timeouts for calls to the member
+ */
+record ServerContext(
+        Member member,
+        Executor executor,
+        Scheduler scheduler,
+        ActiveStreams followers,
+        BodyBudget bodies,
+        ReadBudget reading,
+        Optional<ServedMap> map,
+        LongSupplier nanoTime,
+        RequestTimeouts limits) {
+
+    /** See {@link RequestTimeouts#within}. */
+    <T> CompletableFuture<T> within(CompletableFuture<T> future) {
+        return limits.within(future);
+    }
+
+    /** Returns the timeout for calls to the member. */
+    long timeoutMs() {
+        return limits.timeoutMs();
+    }
+}
