@@ -12,7 +12,7 @@
   <artifactId>pando-micrometer</artifactId>
 
   <name>Pando metrics</name>
-  <description>What a member measures of itself, for Micrometer.</description>
+  <description>Micrometer metrics for a Pando member.</description>
 
   <dependencies>
     <dependency>

@@ -12,10 +12,10 @@
   <artifactId>pando-spring-boot-starter</artifactId>
 
   <name>Pando Spring Boot starter</name>
-  <description>A member of a Pando cluster in a Spring Boot application: configured by properties, stopped in good order, looked after by the actuator.</description>
+  <description>Runs a Pando member in a Spring Boot application, with configuration properties, graceful shutdown, and Actuator health and metrics.</description>
 
   <properties>
-    <!-- That of Spring Boot, whose other modules of Micrometer go with it. -->
+    <!-- Spring Boot's Micrometer version, to match the other Micrometer modules that it brings. -->
     <micrometer.version>1.15.12</micrometer.version>
     <!-- Spring's classes carry annotations of libraries that an application need not have. -->
     <pando.xlint>all,-processing,-classfile</pando.xlint>
@@ -42,7 +42,7 @@
       <groupId>dev.pando</groupId>
       <artifactId>pando-recipes</artifactId>
     </dependency>
-    <!-- Its meters are used where the application has Micrometer, as it has with the actuator. -->
+    <!-- Used if the application has Micrometer, for example through Actuator. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-micrometer</artifactId>
@@ -62,7 +62,7 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
-    <!-- For health, where the application has it. -->
+    <!-- For the health indicator, if the application has health support. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-actuator-autoconfigure</artifactId>
@@ -94,7 +94,7 @@
 
   <build>
     <plugins>
-      <!-- Writes down which properties there are, for editors. -->
+      <!-- Generates the property metadata for IDEs. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
@@ -107,7 +107,7 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
-      <!-- Spring Boot is not made of modules, so that this is none; but it has a name for those who require it. -->
+      <!-- Spring Boot is not modular, so this jar only declares an automatic module name. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -1,5 +1,5 @@
-/** What a member measures of itself, for Micrometer. */
-@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"}) // Micrometer says its name, and no more
+/** Micrometer metrics for a Pando member. */
+@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"}) // Micrometer is an automatic module
 module dev.pando.micrometer {
     requires static transitive org.jspecify;
     requires transitive dev.pando;

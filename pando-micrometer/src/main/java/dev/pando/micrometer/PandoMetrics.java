@@ -19,27 +19,27 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * What a member measures of itself, as meters: {@code new PandoMetrics(member).bindTo(registry)}. {@code docs/observability.md}
- * lists them, and says what to be alerted on.
+ * Exposes a member's metrics to Micrometer: {@code new PandoMetrics(member).bindTo(registry)}.
+ * {@code docs/operations/monitoring.md} lists the meters and suggests alerts.
  *
- * <p>Each has the tags {@code member}, the first digits of the member's id, and {@code group}. What one member says of another,
- * which only a leader can, has the tag {@code peer}, too.
+ * <p>Every meter has the tags {@code member} (a prefix of the member's id) and {@code group}. Meters about another
+ * member, which have values only on the leader, also have the tag {@code peer}.
  *
- * <p>The meters hold the member weakly, and leave the registry when it stops.
+ * <p>The meters reference the member weakly, and are removed from the registry when it stops.
  */
 public final class PandoMetrics implements MeterBinder {
-    /** The first of a data directory, and so far the only one. */
+    /** The Raft group's number. A data directory currently holds only one group. */
     private static final String GROUP = "0";
 
     private final Member member;
     private final Tags tags;
 
-    /** With the tags {@code member} and {@code group}. */
+    /** Creates meters with the tags {@code member} and {@code group}. */
     public PandoMetrics(Member member) {
         this(member, Tags.empty());
     }
 
-    /** @param more tags for all meters, besides {@code member} and {@code group} */
+    /** @param more tags to add to every meter, in addition to {@code member} and {@code group} */
     public PandoMetrics(Member member, Iterable<Tag> more) {
         this.member = member;
         this.tags =
@@ -62,84 +62,84 @@ public final class PandoMetrics implements MeterBinder {
         });
     }
 
-    /** The meters of one registry. */
+    /** The meters registered with one registry. */
     private record Binding(MeterRegistry registry, Member member, Tags tags, List<Meter> meters) {
         Binding(MeterRegistry registry, Member member, Tags tags) {
             this(registry, member, tags, new ArrayList<>());
         }
 
         void consensus() {
-            gauge("pando.term", "The latest term that the member knows of.", Status::term);
-            gauge("pando.leading", "1 while the member leads, 0 otherwise.", PandoMetrics::isLeading);
+            gauge("pando.term", "The latest term that the member has seen.", Status::term);
+            gauge("pando.leading", "1 if the member is the leader, otherwise 0.", PandoMetrics::isLeading);
             gauge(
                     "pando.available",
-                    "1 while an append would be committed as far as the member knows, 0 otherwise.",
+                    "1 if, as far as the member knows, the cluster can commit appends, otherwise 0.",
                     status -> status.canCommit() ? 1 : 0);
             gauge(
                     "pando.spare.voters",
-                    "How many voters may be lost so that the others still commit.",
+                    "Number of voters that can fail without losing the quorum.",
                     Status::spareVoters);
-            counter("pando.elections", "Elections that the member has begun.", v -> v.elections()
+            counter("pando.elections", "Elections that the member has started.", v -> v.elections()
                     .begun());
-            counter("pando.leader.changes", "How often the member has seen somebody become leader.", v -> v.elections()
+            counter("pando.leader.changes", "Leader changes that the member has observed.", v -> v.elections()
                     .leaders());
             gauge(
                     "pando.machines.halted",
-                    "1 while the member's machines are halted by a command that they can't carry out.",
+                    "1 if the member's state machines halted on a command that they cannot apply.",
                     status ->
                             status.machines().filter(m -> m.haltedIndex() != 0).isPresent() ? 1 : 0);
         }
 
         void log() {
-            gauge("pando.log.last", "The last entry of the member's log.", Status::lastIndex);
-            gauge("pando.log.committed", "Up to where the log is known to be committed.", Status::commitIndex);
-            gauge("pando.log.applied", "Up to where sessions and listeners have the log.", Status::appliedIndex);
-            gauge("pando.log.first", "The first entry that is still stored.", s -> storage(s)
+            gauge("pando.log.last", "Index of the last entry in the member's log.", Status::lastIndex);
+            gauge("pando.log.committed", "Highest log index known to be committed.", Status::commitIndex);
+            gauge("pando.log.applied", "Highest log index delivered to sessions and listeners.", Status::appliedIndex);
+            gauge("pando.log.first", "Index of the first entry that is still stored.", s -> storage(s)
                     .firstIndex());
-            bytes("pando.log.size", "What the log takes on disk.", s -> storage(s)
+            bytes("pando.log.size", "Size of the log on disk.", s -> storage(s)
                     .logBytes());
-            gauge("pando.snapshot.index", "Up to where the snapshot stands for the log.", s -> storage(s)
+            gauge("pando.snapshot.index", "Last log index that the snapshot covers.", s -> storage(s)
                     .snapshotIndex());
-            bytes("pando.snapshot.size", "What the snapshot takes on disk.", s -> storage(s)
+            bytes("pando.snapshot.size", "Size of the snapshot on disk.", s -> storage(s)
                     .snapshotBytes());
             counter("pando.snapshots.taken", "Snapshots that the member has taken.", v -> v.storage()
                     .snapshotsTaken());
             counter(
                     "pando.snapshots.received",
-                    "Snapshots of other members that took the place of the log.",
+                    "Snapshots received from other members and installed.",
                     v -> v.storage().snapshotsReceived());
-            counterOfBytes("pando.scrubbed", "Read to find damage, over and over.", v -> v.storage()
+            counterOfBytes("pando.scrubbed", "Bytes read by the background scan for corruption.", v -> v.storage()
                     .scrubbedBytes());
-            counter("pando.repairs", "Damage on disk that was mended while the member ran.", v -> v.storage()
+            counter("pando.repairs", "Repairs of corrupt data on disk while the member was running.", v -> v.storage()
                     .repairs());
         }
 
         void latencies() {
             timer(
                     "pando.commit",
-                    "From when entries came into the leader's log until they were committed.",
+                    "Time from appending entries to the leader's log until they are committed.",
                     v -> v.appends().commit());
-            timer("pando.sync", "Writes to the log, with their syncs.", v -> v.writes()
+            timer("pando.sync", "Duration of log writes, including fsync.", v -> v.writes()
                     .sync());
         }
 
         void traffic() {
-            counter("pando.appends", "Entries of users that were committed.", v -> v.appends()
+            counter("pando.appends", "Committed application entries.", v -> v.appends()
                     .count());
-            counterOfBytes("pando.appended", "What these entries hold.", v -> v.appends()
+            counterOfBytes("pando.appended", "Payload bytes of committed application entries.", v -> v.appends()
                     .bytes());
-            counterOfBytes("pando.written", "Entries written to the log on disk.", v -> v.writes()
+            counterOfBytes("pando.written", "Bytes of entries written to the log on disk.", v -> v.writes()
                     .bytes());
-            gauge("pando.connections", "Open connections, to members and clients.", s -> s.vitals()
+            gauge("pando.connections", "Open connections to members and clients.", s -> s.vitals()
                     .network()
                     .connections());
             counterOfBytes(
-                    "pando.sent", "Sent over all connections.", v -> v.network().sentBytes());
-            counterOfBytes("pando.received", "Received over all connections.", v -> v.network()
+                    "pando.sent", "Bytes sent over all connections.", v -> v.network().sentBytes());
+            counterOfBytes("pando.received", "Bytes received over all connections.", v -> v.network()
                     .receivedBytes());
-            gauge("pando.waiting.appends", "Appends of own callers without an answer.", s -> waiting(s)
+            gauge("pando.waiting.appends", "Appends by local callers that are still in flight.", s -> waiting(s)
                     .appends());
-            gauge("pando.waiting.commit", "Entries that are not known to be committed.", s -> waiting(s)
+            gauge("pando.waiting.commit", "Log entries that are not yet known to be committed.", s -> waiting(s)
                     .uncommitted());
             gauge("pando.waiting.apply", "Committed entries that are not yet applied.", s -> waiting(s)
                     .unapplied());
@@ -177,7 +177,10 @@ public final class PandoMetrics implements MeterBinder {
                     .register(registry));
         }
 
-        /** How often and how long since the start, and percentiles of late, which no registry could make of these. */
+        /**
+         * Registers a timer with the count and total time since startup, and gauges for recent percentiles, which a
+         * registry could not derive from those totals.
+         */
         private void timer(String name, String description, Function<Vitals, Vitals.Latency> latency) {
             meters.add(FunctionTimer.builder(
                             name,
@@ -203,7 +206,7 @@ public final class PandoMetrics implements MeterBinder {
                             member,
                             TimeUnit.MICROSECONDS,
                             m -> value.applyAsLong(latency.apply(m.status().vitals())))
-                    .description("The same of the last minute: a share phi of them took no longer.")
+                    .description("Latency over the last minute, at the quantile given by the phi tag.")
                     .tags(tags.and("phi", phi))
                     .register(registry));
         }

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** What a leader knows of each other member; not a number where this member does not lead. They come and go as members do. */
+/**
+ * Maintains the meters for each peer, adding and removing them as the membership changes. Their values are NaN unless
+ * this member is the leader.
+ */
 final class PeerMeters {
     private final MeterRegistry registry;
     private final Member member;
@@ -61,7 +64,7 @@ final class PeerMeters {
         Tags of = tags.and("peer", peer.brief());
         return List.of(
                 Gauge.builder("pando.peer.lag", member, m -> read(m, peer, Status.MemberStatus::lag))
-                        .description("Entries that the peer is behind this leader.")
+                        .description("Number of entries by which the peer lags behind this leader.")
                         .tags(of)
                         .register(registry),
                 TimeGauge.builder(
@@ -69,7 +72,7 @@ final class PeerMeters {
                                 member,
                                 TimeUnit.MILLISECONDS,
                                 m -> read(m, peer, Status.MemberStatus::lastContactMs))
-                        .description("Since this leader has heard from the peer.")
+                        .description("Time since this leader last received a message from the peer.")
                         .tags(of)
                         .register(registry),
                 TimeGauge.builder(
@@ -77,7 +80,7 @@ final class PeerMeters {
                                 member,
                                 TimeUnit.MICROSECONDS,
                                 m -> read(m, peer, Status.MemberStatus::roundTripMicros))
-                        .description("From a request of this leader until the peer's answer.")
+                        .description("Round-trip time of requests from this leader to the peer.")
                         .tags(of)
                         .register(registry));
     }

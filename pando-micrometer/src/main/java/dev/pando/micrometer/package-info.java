@@ -1,4 +1,4 @@
-/** {@link dev.pando.micrometer.PandoMetrics} brings what a member measures of itself to Micrometer. */
+/** Micrometer integration: {@link dev.pando.micrometer.PandoMetrics} exposes a member's metrics. */
 @NullMarked
 package dev.pando.micrometer;
 

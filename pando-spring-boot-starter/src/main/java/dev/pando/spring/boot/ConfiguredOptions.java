@@ -6,7 +6,10 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
-/** Makes options of properties. A value that the library refuses is said with the property's name, and where that stands. */
+/**
+ * Builds {@link RaftOptions} from the properties. A value that the library rejects is reported with the property's name
+ * and origin.
+ */
 final class ConfiguredOptions {
     private final PandoProperties properties;
     private RaftOptions options = Raft.options();

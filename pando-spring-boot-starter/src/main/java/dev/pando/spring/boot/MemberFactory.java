@@ -15,8 +15,8 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Brings the application's member up, and ends it after all beans that use it. A member that stops by itself makes the application's
- * liveness {@link LivenessState#BROKEN}, so that whoever looks after the application starts it anew.
+ * Starts the application's member, and closes it after all beans that depend on it. If the member fails, sets the
+ * application's liveness to {@link LivenessState#BROKEN}, so that its supervisor restarts it.
  */
 final class MemberFactory implements FactoryBean<Member>, InitializingBean, DisposableBean {
     private static final Logger log = LoggerFactory.getLogger(MemberFactory.class);
@@ -46,11 +46,14 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
     private void broken(Member stopped, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        log.error("Member {} has stopped: the application has to be started anew.", stopped.self(), cause);
+        log.error("Member {} has stopped. Restart the application.", stopped.self(), cause);
         AvailabilityChangeEvent.publish(events, cause, LivenessState.BROKEN);
     }
 
-    /** Without a word to found or join, nothing but what is on disk is resumed: a disk that is not mounted makes no cluster. */
+    /**
+     * Starts the member. Without {@code pando.found} or {@code pando.join} it only resumes existing data, so an
+     * unmounted disk cannot create a new cluster.
+     */
     private Member start() {
         if (properties.found()) {
             return options.start(properties.listen());
@@ -89,7 +92,7 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
         try {
             member.leave();
         } catch (NotDoneException e) {
-            log.warn("Member {} is closed without having left: {}", member.self(), e.getMessage());
+            log.warn("Member {} could not leave the cluster and is shutting down anyway: {}", member.self(), e.getMessage());
         }
     }
 }

@@ -7,14 +7,15 @@ import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
 /**
- * Up where a command would be committed now, through this member. Out of service while the cluster has no quorum or no leader, which
- * passes; down where the member or its machines have stopped, which does not. Asks nobody: costs nothing.
+ * Reports the member's health: UP if a command sent through it could be committed now, OUT_OF_SERVICE while the cluster
+ * has no leader or quorum (temporary), and DOWN if the member or its state machines have stopped (permanent). Reads
+ * only local state, so the check is cheap.
  */
 final class MemberHealthIndicator extends AbstractHealthIndicator {
     private final Member member;
 
     MemberHealthIndicator(Member member) {
-        super("The member can't be looked at.");
+        super("The Pando health check failed.");
         this.member = member;
     }
 
@@ -36,7 +37,7 @@ final class MemberHealthIndicator extends AbstractHealthIndicator {
         } else if (status.canCommit()) {
             health.up();
         } else {
-            health.outOfService().withDetail("trouble", "No leader or no quorum: nothing can be committed now.");
+            health.outOfService().withDetail("trouble", "The cluster cannot commit entries: it has no leader or no quorum.");
         }
     }
 }

@@ -11,16 +11,16 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** Gives an application a member, unless it has one of its own, and the ready machines that its properties name. */
+/** Configures a member bean, unless the application defines its own, and the recipes named in the properties. */
 @AutoConfiguration
 @ConditionalOnProperty(prefix = "pando", name = "enabled", matchIfMissing = true)
 @EnableConfigurationProperties(PandoProperties.class)
 public class PandoAutoConfiguration {
 
-    /** Static, since it has to be there before anything else is made. */
+    /** Static, because the post-processor must exist before any other bean is created. */
     @Bean
-    static ReadyMachines pandoReadyMachines(Environment environment) {
-        return new ReadyMachines(environment);
+    static RecipeBeanRegistrar pandoReadyMachines(Environment environment) {
+        return new RecipeBeanRegistrar(environment);
     }
 
     @Bean

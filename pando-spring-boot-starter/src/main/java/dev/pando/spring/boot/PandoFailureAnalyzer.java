@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Says in the application's terms why its member did not start, and which properties help. */
+/** Explains why the member failed to start, and which properties to change. */
 final class PandoFailureAnalyzer extends AbstractFailureAnalyzer<RaftException> {
 
     @Override
@@ -21,15 +21,15 @@ final class PandoFailureAnalyzer extends AbstractFailureAnalyzer<RaftException> 
 
     private static @Nullable String action(RaftException cause) {
         if (cause instanceof InvalidDataException) {
-            return "If there is no data yet: start the cluster's first member once with pando.found=true, and others with"
-                    + " pando.join=HOST:PORT of one that runs. If there should be data: see that pando.data-dir is the right"
-                    + " directory, and mounted.";
+            return "For a new member: start the cluster's first member once with pando.found=true, and the"
+                    + " others with pando.join=HOST:PORT of a running member. For an existing member: check that"
+                    + " pando.data-dir is the right directory and is mounted.";
         } else if (cause instanceof JoinException) {
-            return "See that a member runs at an address of pando.join, and can be reached from here; then start again: the"
-                    + " member goes on where it was.";
+            return "Check that a member is running and reachable at an address in pando.join, then restart the"
+                    + " application. The join continues where it stopped.";
         } else if (cause instanceof StartException) {
-            return "Change pando.listen or pando.advertise; addresses other than loopback need pando.tls, or pando.insecure=true"
-                    + " where the network is trusted.";
+            return "Change pando.listen or pando.advertise. Non-loopback addresses require pando.tls, or"
+                    + " pando.insecure=true on a trusted network.";
         }
         return null;
     }

@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Has the actuator say how the member is doing, as {@code pando}, where the application has an actuator. */
+/** Adds the {@code pando} health indicator if the application uses Spring Boot Actuator. */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(Member.class)

@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Has the application's registries measure the member, where the application has Micrometer. */
+/** Registers the member's metrics if the application uses Micrometer. */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
 @ConditionalOnClass(MeterBinder.class)
 @ConditionalOnBean(Member.class)

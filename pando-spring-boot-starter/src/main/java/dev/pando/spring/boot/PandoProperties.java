@@ -10,35 +10,36 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * What an application says of its member, under {@code pando}. What is not said is as in {@link RaftOptions}; options that are not
- * here are set by a {@link RaftOptionsCustomizer}.
+ * The member's configuration properties, with the prefix {@code pando}. Unset properties keep the defaults of
+ * {@link RaftOptions}. Use a {@link RaftOptionsCustomizer} for options that have no property.
  *
- * @param enabled Whether the application has a member at all.
- * @param listen The address to listen on, HOST:PORT. Without HOST it is loopback, or every interface where insecure is true. Port 0
- *     takes a free one.
- * @param advertise Where the other members reach this one, HOST:PORT. Default: the address that it listens on.
- * @param dataDir The member's own directory for its data. Default: pando-data/PORT under the working directory.
- * @param join Members of the cluster, HOST:PORT each; one that works is enough. Where the data directory has a member's data in it,
- *     that member is resumed.
- * @param found Found a new cluster where the data directory is empty, and resume the member that is in it otherwise. For the first
- *     start of the first member alone; then it goes before join.
- * @param tls Certificates, with which members recognise each other and are private. Without them, and without insecure, the member is
- *     reached from its own machine alone.
- * @param insecure Allow addresses other than loopback without TLS: whoever reaches the port can do anything.
- * @param readReplica Join as a read replica, which has no vote.
- * @param priority How much this member is preferred as a leader, 0 to 100.
- * @param leaveOnStop Leave the cluster when the application stops, for good. Not for rolling restarts: each of them would shrink the
- *     cluster.
- * @param electionTimeout How long without a leader's word before an election, 50 ms to 1 min; the same for all members.
- * @param joinTimeout How long joining and leaving may take.
- * @param appendTimeout How long commands and reads may take.
- * @param maxEntrySize The largest command, up to 64 MB; the same for all members.
- * @param maps Names of replicated maps: each becomes a bean of that name. As with all machines, the same for all members, from the
- *     beginning on.
- * @param counters Names of replicated counters: each becomes a bean of that name.
- * @param locks Names of replicated locks: each becomes a bean of that name.
- * @param elections Names of leader elections: each becomes a bean of that name.
- * @param queues Names of replicated queues: each becomes a bean of that name.
+ * @param enabled Whether to start a member.
+ * @param listen Address to listen on, as HOST:PORT. HOST defaults to loopback, or to all interfaces if insecure is
+ *     true. Port 0 picks a free port.
+ * @param advertise Address at which other members reach this one, as HOST:PORT. Default: the listen address.
+ * @param dataDir The member's data directory. Default: pando-data/PORT under the working directory.
+ * @param join Addresses of cluster members to join through, each as HOST:PORT. One reachable member is enough. If the
+ *     data directory already holds a member, that member is resumed.
+ * @param found Whether to bootstrap a new cluster if the data directory is empty; otherwise the member in it is
+ *     resumed. Set this only for the first start of the first member. Takes precedence over join.
+ * @param tls Certificates for mutual authentication and encryption between members. Without them, and without insecure,
+ *     the member is reachable only from its own host.
+ * @param insecure Whether to allow non-loopback addresses without TLS. Anyone who can reach the port has full access.
+ * @param readReplica Whether to join as a read replica, which does not vote.
+ * @param priority Leader priority, 0 to 100; higher is preferred.
+ * @param leaveOnStop Whether to leave the cluster permanently when the application stops. Do not use with rolling
+ *     restarts, because each restart would shrink the cluster.
+ * @param electionTimeout Time without leader contact before an election, 50 ms to 1 min. Must be the same on all
+ *     members.
+ * @param joinTimeout Timeout for joining and leaving.
+ * @param appendTimeout Timeout for commands and reads.
+ * @param maxEntrySize Maximum size of a command, up to 64 MB. Must be the same on all members.
+ * @param maps Names of replicated maps; each becomes a bean of that name. Like all state machines, they must be the
+ *     same on all members from their first start.
+ * @param counters Names of replicated counters; each becomes a bean of that name.
+ * @param locks Names of replicated locks; each becomes a bean of that name.
+ * @param elections Names of leader elections; each becomes a bean of that name.
+ * @param queues Names of replicated queues; each becomes a bean of that name.
  */
 @ConfigurationProperties("pando")
 public record PandoProperties(
@@ -64,11 +65,11 @@ public record PandoProperties(
         @DefaultValue List<String> queues) {
 
     /**
-     * Files in PEM format, which are read again when they change.
+     * TLS files in PEM format. They are reloaded when they change.
      *
-     * @param certificate The member's certificate, and those between it and an authority.
+     * @param certificate The member's certificate, followed by any intermediate certificates.
      * @param key The certificate's private key.
-     * @param authorities The authorities that certify members and clients.
+     * @param authorities Certificates of the CAs that sign member and client certificates.
      */
     public record Tls(Path certificate, Path key, Path authorities) {}
 }

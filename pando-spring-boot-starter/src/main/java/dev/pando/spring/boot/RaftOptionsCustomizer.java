@@ -3,11 +3,12 @@ package dev.pando.spring.boot;
 import dev.pando.RaftOptions;
 
 /**
- * A bean that changes the options of the application's member before it starts: registers a machine of the application's own, or
- * sets what has no property. Called once, in the order of {@link org.springframework.core.annotation.Order}.
+ * A bean that customizes the member's options before it starts, for example to register the application's own state
+ * machine or to set an option that has no property. Each customizer is called once, in
+ * {@link org.springframework.core.annotation.Order} order.
  */
 @FunctionalInterface
 public interface RaftOptionsCustomizer {
-    /** The options as they are to be; they are immutable, so that what is given back counts. */
+    /** Returns the options to use. Options are immutable, so only the returned value has an effect. */
     RaftOptions customize(RaftOptions options);
 }

@@ -1,6 +1,6 @@
 /**
- * A member of a Pando cluster in a Spring Boot application. {@link dev.pando.spring.boot.PandoProperties} has the properties; the
- * application gets a {@link dev.pando.Member} as a bean, and the ready machines that it names.
+ * Runs a Pando member in a Spring Boot application. {@link dev.pando.spring.boot.PandoProperties} lists the properties.
+ * The application gets a {@link dev.pando.Member} bean, and a bean for each recipe that it names.
  */
 @NullMarked
 package dev.pando.spring.boot;

@@ -18,13 +18,13 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Makes a bean of each ready machine that the properties name, and has the member carry it out. Works on definitions, before any
- * bean is made, so that the machines can be injected like all others.
+ * Defines a bean for each recipe named in the properties, and registers the recipe with the member. Adds bean
+ * definitions before any bean is created, so that recipes can be injected like other beans.
  */
-final class ReadyMachines implements BeanDefinitionRegistryPostProcessor {
+final class RecipeBeanRegistrar implements BeanDefinitionRegistryPostProcessor {
     private final Environment environment;
 
-    ReadyMachines(Environment environment) {
+    RecipeBeanRegistrar(Environment environment) {
         this.environment = environment;
     }
 
@@ -62,7 +62,7 @@ final class ReadyMachines implements BeanDefinitionRegistryPostProcessor {
                 .orElse(List.of());
     }
 
-    /** The registry of an application is its bean factory. */
+    /** Looks up the member. An application's registry is also its bean factory. */
     private static Member member(BeanDefinitionRegistry registry) {
         return ((ConfigurableListableBeanFactory) registry).getBean(Member.class);
     }
