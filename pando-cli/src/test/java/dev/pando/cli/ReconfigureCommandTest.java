@@ -91,7 +91,8 @@ final class ReconfigureCommandTest {
         assertThat(cli.run("reconfigure", "--via", "h:1", "--remove", "7777", "--if-roster", "12"))
                 .isEqualTo(1);
         assertThat(cli.err())
-                .isEqualTo("pando reconfigure: The current configuration is at 14, not at 12. The operation did not take effect:"
+                .isEqualTo("pando reconfigure: The current configuration is at 14, not at 12."
+                        + " The operation did not take effect:"
                         + " `pando members --via h:1` shows the current members and their states.\n");
     }
 }

@@ -90,13 +90,15 @@ final class RemoveCommandTest {
         assertThat(cli.run("remove", "5e6f", "--via", "h:1,h:2")).isEqualTo(1);
         assertThat(cli.err())
                 .isEqualTo(
-                        "pando remove: The last voter can't be removed. The operation did not take effect: `pando members --via"
+                        "pando remove: The last voter can't be removed."
+                                + " The operation did not take effect: `pando members --via"
                                 + " h:1,h:2` shows the current members and their states.\n");
 
         cluster.failure = new OutcomeUnknownException("Nobody said.");
         assertThat(cli.run("remove", "5e6f", "--via", "h:1")).isEqualTo(3);
         assertThat(cli.err())
-                .isEqualTo("pando remove: Nobody said. The operation may have taken effect, or may still do so: `pando members --via h:1`"
+                .isEqualTo("pando remove: Nobody said."
+                        + " The operation may have taken effect, or may still do so: `pando members --via h:1`"
                         + " shows whether it did; if not, retry.\n");
 
         cluster.failure = new NoLeaderException("Nobody leads.");

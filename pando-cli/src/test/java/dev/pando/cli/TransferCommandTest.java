@@ -38,7 +38,8 @@ final class TransferCommandTest {
         cluster.failure = new NotDoneException("Member 5e6f7a8b did not take over within 1000 ms.");
         assertThat(cli.run("transfer", "--via", "h:1")).isEqualTo(1);
         assertThat(cli.err())
-                .isEqualTo("pando transfer: Member 5e6f7a8b did not take over within 1000 ms. The operation did not take effect:"
+                .isEqualTo("pando transfer: Member 5e6f7a8b did not take over within 1000 ms."
+                        + " The operation did not take effect:"
                         + " `pando members --via h:1` shows the current members and their states.\n");
 
         cluster.failure = new OutcomeUnknownException("The answer was lost.");
