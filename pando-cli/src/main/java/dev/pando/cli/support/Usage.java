@@ -1,4 +1,4 @@
-package dev.pando.cli.lab.process;
+package dev.pando.cli.support;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -29,7 +29,7 @@ public record Usage(double cpuNs, double allocatedBytes, double syncs) {
         node.put("syncs", syncs);
     }
 
-    static Usage fromJson(JsonNode node) {
+    public static Usage fromJson(JsonNode node) {
         return new Usage(
                 node.path("cpuNs").asDouble(),
                 node.path("allocatedBytes").asDouble(),

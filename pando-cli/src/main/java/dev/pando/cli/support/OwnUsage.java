@@ -1,4 +1,4 @@
-package dev.pando.cli.lab.process;
+package dev.pando.cli.support;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
