@@ -1,4 +1,4 @@
-/** The log on disk, and the disk that it runs on. */
+/** Durable storage for Pando: the write-ahead log, snapshots, the data directory and the disk abstraction. */
 module dev.pando.storage {
     requires static transitive org.jspecify;
     requires transitive dev.pando.core;

@@ -165,7 +165,7 @@ final class DamagedLogTest {
             String address = addresses.get(i);
             assertThatThrownBy(() -> options.resume(address))
                     .isInstanceOf(InvalidDataException.class)
-                    .hasMessageContaining("ount or restore the directory as it was");
+                    .hasMessageContaining("ount or restore the data directory");
         }
         for (int i = 0; i < 2; i++) {
             Files.deleteIfExists(logs.get(i));
@@ -210,7 +210,7 @@ final class DamagedLogTest {
         for (CompletableFuture<Member> start : starts) {
             assertThatThrownBy(start::join)
                     .hasCauseInstanceOf(InvalidDataException.class)
-                    .hasMessageContaining(".log is damaged at offset")
+                    .hasMessageContaining(".log is corrupt at offset")
                     .hasMessageContaining("brought nothing new for 1500 ms");
         }
     }
@@ -284,7 +284,7 @@ final class DamagedLogTest {
         damage(0, lines.get(10));
         assertThatThrownBy(() -> options(0).joinTimeout(Duration.ofMillis(300)).resume(addresses.get(0)))
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContaining(".log is damaged at offset")
+                .hasMessageContaining(".log is corrupt at offset")
                 .hasMessageContaining("Other members were asked for what is missing")
                 .hasMessageContaining("Start this member again when more of them run");
     }

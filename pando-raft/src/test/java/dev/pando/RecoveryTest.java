@@ -94,7 +94,7 @@ final class RecoveryTest {
     void whatIsNoMembersDataIsRefusedByName() {
         assertThatThrownBy(() -> options("nothing").recovery())
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContaining("There is no member's data in " + dir.resolve("nothing"));
+                .hasMessageContaining("There is no member data in " + dir.resolve("nothing"));
         Member first = options("1").start(":0");
         Member second = options("2").join(":0", List.of(first.self().address()));
         second.leave();

@@ -3,9 +3,10 @@ package dev.pando.storage;
 import java.nio.file.Path;
 
 /**
- * Something that was once durable can't be read back as it was written. Nothing has been changed on disk.
+ * Thrown when data that was once durable cannot be read back as it was written. Nothing has been changed on disk.
  *
- * <p>Never thrown for what a crash leaves behind: that is mended silently, see {@code docs/storage-format.md}.
+ * <p>Never thrown for a write torn by a crash, which recovery cleans up automatically. See
+ * {@code docs/reference/storage-format.md}.
  */
 public class CorruptLogException extends StorageException {
     private static final long serialVersionUID = 1L;
@@ -16,12 +17,12 @@ public class CorruptLogException extends StorageException {
     private final String what;
 
     /**
-     * Of what the member has stored.
+     * Creates an exception for corruption in a member's stored data.
      *
-     * @param file where the damage is
-     * @param offset in bytes, of the damaged structure
-     * @param index of the first entry that it concerns, 0 where that is unknown or it concerns none
-     * @param what is wrong there: a sentence
+     * @param file the corrupt file
+     * @param offset the byte offset of the corrupt structure
+     * @param index the first affected entry; 0 if unknown or if no entry is affected
+     * @param what a sentence that describes the problem
      */
     public CorruptLogException(Path file, long offset, long index, String what) {
         this(
@@ -29,22 +30,26 @@ public class CorruptLogException extends StorageException {
                 offset,
                 index,
                 what,
-                "Nothing was changed. Check the disk; then put the member's data back from a copy of this directory,"
-                        + " or remove the member from the cluster and let it join again with an empty directory.");
+                "Nothing was changed. Check the disk, then either restore the data directory from a"
+                        + " copy, or remove the member from the cluster and let it join again with an empty"
+                        + " directory.");
     }
 
-    /** A file of the log, or all of them, that is not there. Most likely it is somewhere else. */
+    /**
+     * Creates an exception for one or all of the log's files being absent. Most likely they were moved or are not
+     * mounted.
+     */
     public static CorruptLogException missing(Path file, String what) {
         return new CorruptLogException(
                 file,
                 0,
                 0,
                 what,
-                "Nothing was changed. Mount or restore the directory as it was; or remove the member from the cluster and let it"
-                        + " join again with an empty directory.");
+                "Nothing was changed. Either mount or restore the data directory, or remove the member"
+                        + " from the cluster and let it join again with an empty directory.");
     }
 
-    /** @param remedy what was done about it, and what is to be done: sentences */
+    /** @param remedy sentences that say what was done about the corruption and what to do next */
     public CorruptLogException(Path file, long offset, long index, String what, String remedy) {
         super(describe(file, offset, index, what) + " " + remedy);
         this.file = file;
@@ -54,30 +59,30 @@ public class CorruptLogException extends StorageException {
     }
 
     private static String describe(Path file, long offset, long index, String what) {
-        return file + " is damaged at offset " + offset + (index > 0 ? " (entry " + index + ")" : "") + ": " + what;
+        return file + " is corrupt at offset " + offset + (index > 0 ? " (entry " + index + ")" : "") + ": " + what;
     }
 
-    /** What is damaged, and how: a sentence. The message also says what can be done about it. */
+    /** Returns a sentence that says what is corrupt and how. Unlike the message, it does not include the remedy. */
     public String damage() {
         return describe(file, offset, index, what);
     }
 
-    /** Where the damage is. */
+    /** Returns the corrupt file. */
     public Path file() {
         return file;
     }
 
-    /** Where in the file the damaged structure begins, in bytes. */
+    /** Returns the byte offset at which the corrupt structure starts. */
     public long offset() {
         return offset;
     }
 
-    /** The first entry concerned, 0 where that is unknown or there is none. */
+    /** Returns the index of the first affected entry; 0 if unknown or if no entry is affected. */
     public long index() {
         return index;
     }
 
-    /** What is wrong there: a sentence. */
+    /** Returns a sentence that describes the problem, without its location. */
     public String what() {
         return what;
     }

@@ -6,31 +6,31 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * All file access of a member goes through here, so that a member can run on a simulated disk.
+ * The file system interface through which a member does all file access, so that it can also run on a simulated disk.
  *
- * <p>What an implementation promises, and what it doesn't: a write is nothing until {@link File#sync} has returned; at
- * a crash each sector written since may be kept, lost or torn, in any order. A created, renamed or deleted name is
- * nothing until {@link #syncDirectory} has returned for its folder. A failed write or sync is final for the caller: it
- * must not be tried again, since the operating system may have dropped the data while calling it clean.
+ * <p>Durability contract: a write is not durable until {@link File#sync} returns. In a crash, each sector written since
+ * the last sync may be kept, lost or torn, in any order. Creating, renaming or deleting a file is not durable until
+ * {@link #syncDirectory} returns for its directory. The caller must not retry a failed write or sync, because the
+ * operating system may have dropped the data while marking it clean.
  *
- * <p>Implementations may be called by any thread.
+ * <p>Implementations must be callable from any thread.
  */
 public interface Disk {
-    /** What {@link #openBlocks} speaks of. A power of two. */
+    /** The block size for {@link #openBlocks}, in bytes. A power of two. */
     int BLOCK_BYTES = 4096;
 
     /**
-     * Creates a folder and those above it where they are missing, durably. Also completes an earlier call whose process
-     * was killed: a folder that such a call created is durable when this call returns.
+     * Durably creates a directory and any missing parents. Also completes an earlier call whose process was killed: a
+     * directory that such a call created is durable when this call returns.
      *
-     * @throws java.nio.file.FileAlreadyExistsException if something that is no folder has the name
+     * @throws java.nio.file.FileAlreadyExistsException if the path exists and is not a directory
      */
     void createDirectories(Path directory) throws IOException;
 
     /**
-     * The names in a folder, sorted; empty if there is no such folder.
+     * Returns the sorted names in a directory, or an empty list if the directory does not exist.
      *
-     * @throws java.nio.file.NotDirectoryException if it is something else
+     * @throws java.nio.file.NotDirectoryException if the path is not a directory
      */
     List<String> list(Path directory) throws IOException;
 
@@ -39,22 +39,22 @@ public interface Disk {
     /**
      * Opens a file for reading and writing.
      *
-     * @throws java.nio.file.NoSuchFileException if there is none
+     * @throws java.nio.file.NoSuchFileException if the file does not exist
      */
     File open(Path path) throws IOException;
 
     /**
-     * As {@link #open}, for a file that is written in whole blocks: positions and lengths of writes are multiples of {@link
-     * #BLOCK_BYTES}, and so are the addresses of what is written, in direct buffers. So writes may go past the system's cache, of
-     * which a log that is written once and seldom read has no use.
+     * Like {@link #open}, for a file that is written in whole blocks. The caller writes from direct buffers, and the
+     * position, length and memory address of every write are multiples of {@link #BLOCK_BYTES}. This allows direct I/O,
+     * since a log that is written once and rarely read gains nothing from the page cache.
      */
     default File openBlocks(Path path) throws IOException {
         return open(path);
     }
 
     /**
-     * As {@link #open}, for a file that is only read, once, to see whether it is still right or to pass it on: what the disk has, where that can be, and
-     * not what the system's cache still knows. What others have in the cache stays there.
+     * Like {@link #open}, for a file that is only read, once, to verify it or to send it to a peer. Where possible,
+     * reads bypass the page cache, so they return what is on the disk and do not evict other cached data.
      */
     default File openToCheck(Path path) throws IOException {
         return open(path);
@@ -63,66 +63,66 @@ public interface Disk {
     /**
      * Creates a file and opens it for reading and writing.
      *
-     * @throws java.nio.file.FileAlreadyExistsException if there is one
-     * @throws DiskFullException if there is no room for one
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists
+     * @throws DiskFullException if the disk is full
      */
     File create(Path path) throws IOException;
 
-    /** Gives a file another name in the same folder, replacing what has that name, at once or not at all. */
+    /** Atomically renames a file within its directory, replacing any file that has the new name. */
     void rename(Path from, Path to) throws IOException;
 
-    /** Deletes a file; nothing happens if there is none. */
+    /** Deletes a file if it exists. */
     void delete(Path path) throws IOException;
 
-    /** Makes created, renamed and deleted names in this folder durable. */
+    /** Makes all file creations, renames and deletions in a directory durable. */
     void syncDirectory(Path directory) throws IOException;
 
-    /** How many bytes there is room for where this folder is, as far as is known: a quota may allow less. -1 where nothing is. */
+    /** Returns the free space on a directory's disk in bytes, or -1 if unknown. A quota may allow less. */
     default long usableBytes(Path directory) throws IOException {
         return -1;
     }
 
     /**
-     * Takes the lock of a data directory for this process and this call: a second call is refused, be it from this
-     * process or another, until the lock is closed or its process ended.
+     * Takes the exclusive lock on a data directory. Any further call, from this process or another, fails until the
+     * lock is closed or its process exits.
      *
-     * @throws DataDirectoryInUseException if somebody has it
+     * @throws DataDirectoryInUseException if the lock is already held
      */
     Lock lock(Path file) throws IOException;
 
-    /** An open file. May be read by several threads while one writes. */
+    /** An open file. Several threads may read it while one thread writes. */
     interface File extends AutoCloseable {
         /**
-         * Fills {@code target} with the bytes from {@code position} on, as far as the file goes.
+         * Reads into {@code target} from {@code position} until the buffer is full or the file ends.
          *
-         * @return how many were read: fewer than {@code target} had room for only at the file's end
+         * @return the number of bytes read; less than the buffer's remaining space only at the end of the file
          */
         int read(ByteBuffer target, long position) throws IOException;
 
         /**
-         * Writes all of {@code source} at {@code position}, lengthening the file where needed.
+         * Writes all of {@code source} at {@code position}, extending the file if needed.
          *
-         * @throws DiskFullException if there is no room; a part may have been written
+         * @throws DiskFullException if the disk is full; part of the data may have been written
          */
         void write(ByteBuffer source, long position) throws IOException;
 
         /**
-         * Makes all that was written durable, with what is needed to read it back (as {@code fdatasync}).
+         * Makes all written data durable, with the metadata needed to read it back (like {@code fdatasync}).
          *
-         * @throws DiskFullException if there turned out to be no room
+         * @throws DiskFullException if the disk turns out to be full
          */
         void sync() throws IOException;
 
         long size() throws IOException;
 
-        /** Cuts the file to {@code size}, which is no more than it has. */
+        /** Truncates the file to {@code size}, which must not exceed its current size. */
         void truncate(long size) throws IOException;
 
         @Override
         void close() throws IOException;
     }
 
-    /** A lock that is held. */
+    /** A held lock. Closing it releases the lock. */
     interface Lock extends AutoCloseable {
         @Override
         void close() throws IOException;

@@ -2,7 +2,7 @@ package dev.pando.storage;
 
 import java.io.IOException;
 
-/** A {@link Disk} has no room for what should be written. What was written before is untouched. */
+/** Thrown when a {@link Disk} has no space for a write. Previously written data is unaffected. */
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1L;
 

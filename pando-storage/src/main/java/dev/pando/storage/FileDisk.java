@@ -23,20 +23,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real disk. The only class, with {@link FileDiskFile}, that touches files.
+ * A {@link Disk} backed by the real file system. Only this class and its helpers access files directly.
  *
- * <p>Only Pando's own threads should write and sync: see {@link FileDiskFile} for what an interrupt does.
+ * <p>Only Pando's own threads should write and sync; see {@link FileDiskFile} for the effect of interrupts.
  */
 public final class FileDisk implements Disk {
     private static final boolean DIRECTORIES_CAN_BE_SYNCED =
             !System.getProperty("os.name", "").startsWith("Windows");
 
-    /** Locks of this process: the operating system doesn't refuse a process its own second lock. */
+    /** The locks held by this process. The operating system does not stop a process from locking a file twice. */
     private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
     private final FileDiskBlocks blocks = new FileDiskBlocks();
 
-    /** A view of all files that this process can reach; it keeps nothing open. */
+    /** Creates a disk over all files that this process can access. The instance holds no open resources. */
     public FileDisk() {}
 
     @Override
@@ -152,7 +152,7 @@ public final class FileDisk implements Disk {
     @Override
     public long usableBytes(Path directory) throws IOException {
         boolean isUsual = directory.getFileSystem().equals(FileSystems.getDefault());
-        // Asked for often; the other way looks for the file system each time.
+        // This is called often, and Files.getFileStore looks up the file system on every call.
         return isUsual
                 ? directory.toFile().getUsableSpace()
                 : Files.getFileStore(directory).getUsableSpace();
@@ -163,12 +163,13 @@ public final class FileDisk implements Disk {
         return lock(file, false);
     }
 
-    /** @param isShared with others who only read; the file must be there, and nothing is written to it */
+    /** @param isShared whether to take a shared read lock; the file must then exist, and is not written */
     static Lock lock(Path file, boolean isShared) throws IOException {
         Path name = file.toAbsolutePath();
         Path folder = name.getParent();
         Path key = folder == null ? name : folder.toRealPath().resolve(String.valueOf(name.getFileName()));
-        // Before the file is opened: on POSIX, closing any channel to it ends every lock that the process has on it.
+        // Check before opening the file: on POSIX, closing any channel to a file releases all of the process's locks on
+        // it.
         if (!LOCKED.add(key)) {
             throw new DataDirectoryInUseException(file);
         }
@@ -197,7 +198,7 @@ public final class FileDisk implements Disk {
     }
 
     private static void unlock(FileChannel channel, Path key) throws IOException {
-        if (channel.isOpen()) { // else it was closed before, and another may have the lock by now
+        if (channel.isOpen()) { // if already closed, another caller may hold the lock by now
             try {
                 channel.close();
             } finally {

@@ -10,19 +10,21 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writing, and reading what is read but once, past the system's cache ({@code O_DIRECT}), where the system and the file's disk have that. It spares each page of a
- * log one copy and the search for memory for it, and leaves what others have in the cache alone.
+ * Opens files for direct I/O ({@code O_DIRECT}) where the operating system and the disk support it. Used for log writes
+ * and one-time reads. Direct I/O saves a copy and a page allocation per page, and evicts nothing from the page cache.
  */
 final class FileDiskBlocks {
-    /** A system property: {@code false} has everything go through the cache, for file systems that only claim to do without. */
+    /**
+     * The system property that disables direct I/O when {@code false}, for file systems that only claim to support it.
+     */
     private static final String SWITCH = "pando.uncachedWriting";
 
     private static final boolean IS_WANTED = !"false".equals(System.getProperty(SWITCH));
 
-    /** The last folder whose disk's blocks were found to fit: to find that out, all that is mounted is gone through. */
+    /** The last directory found to have a compatible block size. Cached because the check scans all mounts. */
     private volatile @Nullable Path fitting;
 
-    /** Null where it can't be done: then a file is opened as any other. */
+    /** Opens a file for direct I/O. Returns null if that is not possible; the caller then opens the file normally. */
     @Nullable FileChannel open(Path path, StandardOpenOption use) throws IOException {
         if (!IS_WANTED) {
             return null;
@@ -32,7 +34,7 @@ final class FileDiskBlocks {
         } catch (NoSuchFileException e) {
             throw e;
         } catch (IOException | UnsupportedOperationException e) {
-            return null; // whatever is wrong with the file besides shows when it is opened as any other
+            return null; // any other problem with the file surfaces when it is opened normally
         }
     }
 

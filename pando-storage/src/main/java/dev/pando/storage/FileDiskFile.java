@@ -10,15 +10,18 @@ import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 
 /**
- * A file of a {@link FileDisk}.
+ * An open file of a {@link FileDisk}.
  *
- * <p>A {@link FileChannel} closes itself when a thread is interrupted in it. Readers may be anybody's threads, so they
- * have a channel of their own, which is opened again after that. Writing and syncing can't be treated so: an
- * interrupted sync hides whether it failed, and a failed sync must not be tried again. An interrupt that was pending is
- * put aside for the call; one that arrives during it makes the call fail. Pando never interrupts its log writer.
+ * <p>A {@link FileChannel} closes itself when a thread is interrupted during a call. Reads may run on application
+ * threads, so they use a separate channel that is reopened after an interrupt. Writes and syncs cannot recover that
+ * way: an interrupted sync hides whether it failed, and a failed sync must not be retried. An interrupt that is already
+ * pending is cleared for the call and restored afterwards; one that arrives during a write or sync fails the call.
+ * Pando never interrupts its log writer.
  */
 final class FileDiskFile implements Disk.File {
-    /** The JDK keeps a direct buffer per thread, as large as the largest transfer of an array that it has seen. */
+    /**
+     * Limits heap buffer transfers, because the JDK keeps a direct buffer per thread as large as its largest transfer.
+     */
     private static final int TRANSFER_BYTES = 1 << 20;
 
     private final Path path;
@@ -85,8 +88,8 @@ final class FileDiskFile implements Disk.File {
         if (closed) {
             throw cause;
         }
-        if (reader == channel) { // else another thread has done it
-            // The name may have changed or gone, and this file with it: then the caller has to look it up again.
+        if (reader == channel) { // otherwise another thread has reopened it
+            // If the file was renamed or deleted, this fails, and the caller must look the file up again.
             reader = FileChannel.open(path, StandardOpenOption.READ);
         }
     }
@@ -161,8 +164,8 @@ final class FileDiskFile implements Disk.File {
     }
 
     /**
-     * Tells a full disk from a failed one. Java has no exception for it, and the system's message may be in any
-     * language, so the room that is left decides where the message doesn't.
+     * Converts an exception to {@link DiskFullException} if the disk is full. Java has no exception type for this and
+     * the system's message may be localized, so the free space decides when the message is not recognized.
      */
     static IOException named(IOException e, Path path, long wanted) {
         String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
@@ -177,7 +180,7 @@ final class FileDiskFile implements Disk.File {
         try {
             return Files.getFileStore(path.toAbsolutePath().getParent()).getUsableSpace();
         } catch (IOException e) {
-            return Long.MAX_VALUE; // unknown: taken for a failure, the more careful of the two
+            return Long.MAX_VALUE; // unknown: treat the error as a disk failure, which is the safer assumption
         }
     }
 }

@@ -9,13 +9,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * The real disk, for whoever only looks: files are opened for reading, so that it works where nothing may be written, as on a
- * disk that is mounted read-only since it fails. Whatever would change something throws {@link ReadOnlyFileSystemException}.
+ * A read-only {@link Disk} backed by the real file system. It opens files only for reading, so it also works on a
+ * failing disk that was remounted read-only. Operations that would change anything throw
+ * {@link ReadOnlyFileSystemException}.
  */
 public final class FileDiskForReading implements Disk {
     private final FileDisk files = new FileDisk();
 
-    /** A view of all files that this process may read. */
+    /** Creates a disk over all files that this process can read. */
     public FileDiskForReading() {}
 
     @Override
@@ -33,7 +34,10 @@ public final class FileDiskForReading implements Disk {
         return new FileDiskFile(path, FileChannel.open(path, StandardOpenOption.READ));
     }
 
-    /** Keeps members out as long as it is held, and others who only read let in. Where there is no such file, no member runs. */
+    /**
+     * Takes a shared lock, which excludes members but admits other readers. If the lock file is absent, no member is
+     * running.
+     */
     @Override
     public Lock lock(Path file) throws IOException {
         try {

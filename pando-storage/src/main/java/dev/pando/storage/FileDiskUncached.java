@@ -7,16 +7,16 @@ import java.nio.file.ReadOnlyFileSystemException;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
-/** A file that is read past the system's cache, in whole blocks. */
+/** A read-only file that is read in whole blocks with direct I/O. */
 final class FileDiskUncached implements Disk.File {
     private static final int BUFFER_BYTES = 256 << 10;
 
-    /** Memory outside of the heap is given back late, so buffers are used again: enough for the readers of several members at once. */
+    /** A buffer pool, because off-heap memory is freed late. Large enough for concurrent readers of several members. */
     private static final Queue<ByteBuffer> SPARES = new ArrayBlockingQueue<>(8);
 
     private final FileChannel channel;
 
-    /** Its address is that of a block. Guarded by this. */
+    /** Aligned to a block boundary. Guarded by this. */
     private final ByteBuffer blocks;
 
     FileDiskUncached(FileChannel channel) {
@@ -36,7 +36,7 @@ final class FileDiskUncached implements Disk.File {
             long wanted = skipped + (long) target.remaining();
             blocks.clear().limit((int) Math.min(BUFFER_BYTES, (wanted + Disk.BLOCK_BYTES - 1) & -Disk.BLOCK_BYTES));
             if (channel.read(blocks, at - skipped) <= skipped) {
-                break; // the file ends here
+                break; // end of file
             }
             blocks.flip().position(skipped);
             target.put(blocks.limit(Math.min(blocks.limit(), skipped + target.remaining())));

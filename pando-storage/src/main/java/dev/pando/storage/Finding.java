@@ -3,23 +3,23 @@ package dev.pando.storage;
 import java.nio.file.Path;
 
 /**
- * Something about a file that whoever looks after the member should know.
+ * A problem or observation about a file, reported to the operator.
  *
- * @param weight what follows from it
- * @param file where it is
- * @param offset in bytes, of the structure concerned
- * @param index of the first entry that it concerns, 0 where that is unknown or it concerns none
- * @param what a sentence
+ * @param weight the severity
+ * @param file the file concerned
+ * @param offset the byte offset of the structure concerned
+ * @param index the first affected entry; 0 if unknown or if no entry is affected
+ * @param what a sentence that describes the finding
  */
 public record Finding(Weight weight, Path file, long offset, long index, String what) {
 
-    /** What follows from a finding. */
+    /** The severity of a finding. */
     public enum Weight {
-        /** Nothing: a crash leaves such things, and the next start deals with them. */
+        /** Harmless, such as the remains of a crash that the next start cleans up. */
         NOTE,
-        /** Something that was durable is not what it was. */
+        /** Corruption: data that was durable has changed or is missing. */
         DAMAGE,
-        /** Of a format that this version does not know: what is in it can't be said. */
+        /** The file has a format that this version does not support, so its contents cannot be checked. */
         UNKNOWN_FORMAT
     }
 
@@ -31,7 +31,7 @@ public record Finding(Weight weight, Path file, long offset, long index, String 
         return new Finding(Weight.DAMAGE, file, offset, index, what);
     }
 
-    /** What an attempt to read a file has come to. */
+    /** Converts the exception from a failed attempt to read a file into a finding. */
     public static Finding of(StorageException refusal, Path file) {
         if (refusal instanceof CorruptLogException damage) {
             return damage(damage.file(), damage.offset(), damage.index(), damage.what());

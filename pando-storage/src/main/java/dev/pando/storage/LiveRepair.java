@@ -6,33 +6,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mends a part of a log that is in use, with entries that others have. Reads of what is damaged fail until then; all else goes on meanwhile.
+ * Repairs part of an open log with entries fetched from other members. Reads of the corrupt entries fail until they are
+ * repaired; all other operations continue.
  *
- * <p>For one thread. A crash at any point leaves less to do, or the same.
+ * <p>Not thread-safe. A crash at any point leaves the same amount of work or less.
  */
 public interface LiveRepair {
 
-    /** Entries that are stored and can't be read: from the first to the last. */
+    /** An inclusive range of stored entries that cannot be read. */
     record Missing(long firstIndex, long lastIndex) {}
 
     /**
-     * What is to be got next. Mends what needs nobody's help.
+     * Returns the next entries to fetch, after repairing anything that can be repaired locally.
      *
-     * @return null if nothing is missing any more, or it was dropped from the log meanwhile
-     * @throws CorruptLogException if it can't be mended while the log is in use
-     * @throws IOException if something could not be read or written; the log must not be used any more
+     * @return null if nothing is missing any more, or the missing entries have left the log in the meantime
+     * @throws CorruptLogException if the corruption cannot be repaired while the log is open
+     * @throws IOException if a read or write failed; the log must not be used any more
      */
     @Nullable Missing next() throws IOException;
 
     /**
-     * Puts entries back.
+     * Writes fetched entries over the corrupt ones.
      *
-     * @param entries from the first to the last that {@link #next} asked for
-     * @return false if the log has others there: then nothing was changed. True also if all of it was dropped from the log meanwhile
-     * @throws IOException if they could not be written; the log must not be used any more
+     * @param entries the whole range that {@link #next} returned
+     * @return false if the entries do not match this log, in which case nothing was changed; true if they were written,
+     *     or have all left the log in the meantime
+     * @throws IOException if the write failed; the log must not be used any more
      */
     boolean put(List<LogEntry> entries) throws IOException;
 
-    /** Whether anything was written, be it with what others gave or without. */
+    /** Returns whether this repair has written anything, with or without fetched entries. */
     boolean hasMended();
 }

@@ -6,17 +6,17 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * How a log is kept on disk.
+ * Options for storing a log on disk.
  *
- * @param segmentBytes size of a file of the log, as a rule filled with zeros before it is used; 8 KiB to 1 GiB, rounded up to whole
- *     {@linkplain Disk#BLOCK_BYTES blocks}. An entry that is too large for it gets a file of its own size
- * @param background prepares the next file ahead of need, so that the log writer need not wait for it. May run a task
- *     at once, later or never: what isn't prepared is made when it is needed
- * @param random makes the salts and ids of new files. Used by one thread at a time
- * @param highestLevel a log that has reached a higher {@linkplain ProtocolLevel protocol level} is refused
- * @param unfilledFrom once syncs have so many bytes in the mean, until they have less than a third of it, and while the disk has much room, files of the log are not filled before: each byte
- *     would be written twice
- * @param notices hears what was cut, mended or could not be done
+ * @param segmentBytes the size of a segment file, which is normally preallocated with zeros; 8 KiB to 1 GiB, rounded up
+ *     to whole {@linkplain Disk#BLOCK_BYTES blocks}. An entry that does not fit gets a larger segment
+ * @param background preallocates the next segment so that the log writer need not wait for it. May run a task
+ *     immediately, later or never; a segment that is not ready is created on demand
+ * @param random generates the salts and IDs of new files. Used by one thread at a time
+ * @param highestLevel a log that has reached a higher {@linkplain ProtocolLevel protocol level} fails to open
+ * @param unfilledFrom the average number of bytes per fsync at which segments stop being filled with zeros, to avoid
+ *     writing each byte twice. Filling resumes when the average drops below a third of this, or disk space runs low
+ * @param notices receives log messages about truncations, repairs and failures
  */
 public record LogOptions(
         int segmentBytes,
@@ -25,7 +25,7 @@ public record LogOptions(
         int highestLevel,
         int unfilledFrom,
         Notices notices) {
-    /** From here on that is faster. With less a sync takes half as long again where the file's blocks are not there yet. */
+    /** The default {@link #unfilledFrom}. Below this size, an fsync into unallocated blocks takes about 50% longer. */
     public static final int UNFILLED_FROM = 32 << 10;
 
     private static final int MIN_SEGMENT_BYTES = 8 << 10;
@@ -36,13 +36,13 @@ public record LogOptions(
     public LogOptions {
         if (segmentBytes < MIN_SEGMENT_BYTES || segmentBytes > MAX_SEGMENT_BYTES) {
             throw new IllegalArgumentException(
-                    "A segment has 8 KiB to 1 GiB, not " + segmentBytes + " bytes: set segmentBytes accordingly.");
+                    "The segment size must be between 8 KiB and 1 GiB, but segmentBytes is " + segmentBytes + ".");
         }
         segmentBytes = (segmentBytes + Disk.BLOCK_BYTES - 1) & -Disk.BLOCK_BYTES;
         random = random instanceof InTurn ? random : new InTurn(random);
     }
 
-    /** The log writer and those who take snapshots draw from the same. */
+    /** Synchronizes a generator, because the log writer and the snapshot threads share it. */
     private record InTurn(RandomGenerator source) implements RandomGenerator {
         @Override
         public long nextLong() {
@@ -52,7 +52,7 @@ public record LogOptions(
         }
     }
 
-    /** Segments of 32 MiB, prepared by the log writer itself, with salts that nobody can foresee. */
+    /** Returns the defaults: 32 MiB segments, preallocated on the log writer's thread, with unpredictable salts. */
     public static LogOptions defaults() {
         return new LogOptions(
                 DEFAULT_SEGMENT_BYTES,

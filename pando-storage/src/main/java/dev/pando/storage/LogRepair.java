@@ -10,121 +10,132 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a member that does not run, in which something was damaged that had been durable. Says what is missing, gives others what is
- * not, and puts back what they have: the log is then as it was, and can be opened.
+ * Repairs the corrupt log of a member that is not running yet. Reports which entries are missing, serves the intact
+ * entries to other members, and writes back the entries fetched from them. Afterwards the log can be opened.
  *
- * <p>For one thread.
+ * <p>Not thread-safe.
  */
 public interface LogRepair extends AutoCloseable {
 
     /**
-     * Entries that another member has to give.
+     * A range of entries to fetch from another member.
      *
-     * @param firstIndex the first to ask for; there may be good ones before the first that is damaged
-     * @param lastIndex the last; {@link #UNKNOWN} if what is damaged can't be put back as it was, but only what a leader has in its place: see
-     *     {@link #replace}
-     * @param lostFrom the first that is damaged
-     * @param endIndex where this log ended; {@link #UNKNOWN} if nobody knows
-     * @param mostBytes of records that this log can have had from there on
+     * @param firstIndex the first entry to request; the range may start with intact entries
+     * @param lastIndex the last entry to request; {@link #UNKNOWN} if the original entries cannot be restored and must
+     *     be replaced by a leader's (see {@link #replace})
+     * @param lostFrom the first corrupt entry
+     * @param endIndex the last index that this log had; {@link #UNKNOWN} if that is lost
+     * @param mostBytes an upper bound on the record bytes that this log held from the corruption onwards
      */
     record Missing(long firstIndex, long lastIndex, long lostFrom, long endIndex, long mostBytes) {
-        /** Whether only a leader can help. */
+        /** Returns whether the entries must come from a leader. */
         public boolean isForLeader() {
             return lastIndex == UNKNOWN;
         }
 
-        /** Whether there may be more than can be put back at once: see {@link LogRepair#replaceInPart}. */
+        /** Returns whether the range may be too large to write at once; see {@link LogRepair#replaceInPart}. */
         public boolean mayComeInParts() {
             return isForLeader() && endIndex == UNKNOWN;
         }
     }
 
-    /** Stands for an index that nobody knows. */
+    /** Marks an index or term that is not known. */
     long UNKNOWN = Long.MAX_VALUE;
 
-    /** What is to be got next; null if nothing is missing any more. May mend what needs nobody's help. */
+    /**
+     * Returns the next entries to fetch, or null if nothing is missing any more. May first repair what it can locally.
+     */
     @Nullable Missing next() throws IOException;
 
     /**
-     * Puts back what another member has.
+     * Writes entries fetched from another member over the corrupt ones.
      *
-     * @param termBefore of the entry before the first, in its log; 0 if there is none
-     * @param entries from the first to the last that {@link #next} asked for
-     * @return whether it was of use; if not, that member has other entries there, and another one has to be asked
-     * @throws IOException if it could not be written; nothing is lost by it
+     * @param termBefore the term of the entry before the first, in the other member's log; 0 if there is none
+     * @param entries the whole range that {@link #next} returned
+     * @return whether the response was useful; if not, that member's log differs and another member must be asked
+     * @throws IOException if the write failed; no data is lost
      */
     boolean put(long termBefore, List<LogEntry> entries) throws IOException;
 
     /**
-     * Puts what another log has in the place of what is missing, and of all that this one has after it. That loses nothing only if the other log
-     * is that of a leader in {@link #term} or later, to its end, or as far as this one can have gone: it has all that was ever committed before its
-     * term, and all that this member has acknowledged to it (Leader Completeness, §3.6).
+     * Replaces the missing entries, and everything after them, with another member's log. This is safe only if that
+     * member is a leader in {@link #term} or later, and the entries reach the end of its log or as far as this log can
+     * have reached. Such a log has every entry committed before its term, and every entry that this member acknowledged
+     * to that leader (Leader Completeness, §3.6).
      *
-     * @param firstIndex of the entries: the first that {@link #next} asked for, or before it
-     * @param termBefore of the entry before that, in the other log; 0 if there is none
-     * @param entries none if the other log ends there
-     * @return whether it was of use, as {@link #put} says: more may be asked for by the next {@link #next}, from further back
-     * @throws IOException if it could not be written; nothing is lost by it
+     * @param firstIndex the index of the first entry; at or before the first index that {@link #next} returned
+     * @param termBefore the term of the preceding entry in the other log; 0 if there is none
+     * @param entries the other log's entries; empty if that log ends before {@code firstIndex}
+     * @return whether the response was useful, as for {@link #put}; {@link #next} may then request an earlier range
+     * @throws IOException if the write failed; no data is lost
      */
     boolean replace(long firstIndex, long termBefore, List<LogEntry> entries) throws IOException;
 
     /**
-     * The same with the first of the entries that the other log has there. Nobody knows where this log ended, so that it lacks its end as before.
+     * Like {@link #replace}, but with only the first part of the other log's entries. The end of this log remains
+     * unknown, so it is still reported as missing.
      *
-     * @throws IllegalStateException if what is missing {@linkplain Missing#mayComeInParts may not come in parts}
+     * @throws IllegalStateException if the missing range {@linkplain Missing#mayComeInParts cannot be written in parts}
      */
     boolean replaceInPart(long firstIndex, long termBefore, List<LogEntry> entries) throws IOException;
 
-    /** Grows whenever something was put back, and not where only something else is to be asked for. */
+    /** Returns a counter that grows whenever something is repaired, but not when only the requested range changes. */
     long progress();
 
     /**
-     * The others have dropped an entry that is missing: so it is committed, and a snapshot stands for it. The log begins after this member's own
-     * snapshot if that does, too.
+     * Reports that the other members have compacted a missing entry, so it is committed and covered by a snapshot. If
+     * this member's snapshot covers it too, the log will start after that snapshot.
      *
-     * @return false if it does not: then one is to be {@linkplain #receive received}
+     * @return false if the local snapshot does not cover the entry; one must then be {@linkplain #receive received}
      */
     boolean isGone(long index);
 
-    /** Begins to receive a snapshot from another member, or goes on, as {@link SnapshotStore#receive} says. */
+    /** Starts or resumes receiving a snapshot from another member; see {@link SnapshotStore#receive}. */
     SnapshotStore.Transfer receive(SnapshotStore.Snapshot snapshot) throws IOException;
 
-    /** Makes the snapshot that was received and completed this member's own. What the log lacks up to there is missing no more. */
+    /** Installs the completely received snapshot. Entries that it covers no longer count as missing. */
     void install(SnapshotPoint point) throws IOException;
 
     /**
-     * The latest term that this member knows: it has acknowledged nothing in a later one. {@link #UNKNOWN} if that is lost, and with it whom the
-     * member has voted for.
+     * Returns this member's latest term; it has acknowledged nothing in a later one. Returns {@link #UNKNOWN} if the
+     * term and vote are lost.
      */
     long term();
 
-    /** The latest configuration, and all before it down to one that the log knows to be committed. Once nothing else is missing. */
+    /**
+     * Returns the configurations from the latest back to the first one known to be committed. Call only when no entries
+     * are missing.
+     */
     List<ConfigurationAt> configurations() throws IOException;
 
     /**
-     * Makes term and vote anew, where they are lost and nothing else is missing. The member votes for nobody else in that term.
+     * Recreates the lost term and vote, once nothing else is missing. The member is recorded as having voted for
+     * itself, so it grants no vote in the restored term.
      *
-     * @param latest in which the member may go on; its log's last entry may be of a later one, which it takes then
-     * @param self the member
-     * @throws IOException if it could not be written; nothing is lost by it
+     * @param latest the term in which the member may safely resume; the term of its last entry is used if higher
+     * @param self this member's ID
+     * @throws IOException if the write failed; no data is lost
      */
     void restoreVote(long latest, MemberId self) throws IOException;
 
     /**
-     * What others may ask for, since they may lack what is not missing here.
+     * Reads intact entries, to serve other members that are repairing their own logs.
      *
      * @param from the first index
-     * @return entries without gaps from there on, as far as they can be read; empty if that one can't be
+     * @return consecutive entries from {@code from}, as far as they are readable; empty if the first is unreadable
      */
     List<LogEntry> read(long from, long to, int maxBytes) throws IOException;
 
-    /** The term of an entry that can be read, or comes right before one that can; also of the one before the log's first. 0 if there is none. */
+    /**
+     * Returns the term of a readable entry, of the entry just before a readable one, or of the entry before the log's
+     * first. Returns 0 if there is no such entry.
+     */
     long termAt(long index) throws IOException;
 
-    /** Whom the log knows to have belonged to the cluster, and where: the latest first. Of entries that can be read. */
+    /** Returns the servers named in the readable configurations, with their addresses, latest first. */
     List<Server> acquaintances() throws IOException;
 
-    /** The highest protocol level that the log has reached, by what can be read: whoever does not know it can't read all that is there. */
+    /** Returns the highest protocol level in the readable configurations. Reading the whole log requires that level. */
     int level() throws IOException;
 
     @Override

@@ -8,124 +8,132 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A group's log, and its term and vote, on disk.
+ * Durable storage for a Raft group's log, term and vote.
  *
- * <p>{@link #write} is called by one thread at a time, the log writer; {@link #read} and the accessors by any.
+ * <p>{@link #write} is called by one thread at a time, the log writer. Any thread may call {@link #read} and the
+ * accessors.
  *
- * <p>To ensure correctness, an implementation
+ * <p>To ensure correctness, an implementation must:
  *
  * <ul>
- *   <li>returns from {@link #write} only when all of it is durable, term and vote before the rest, and a restart before
- *       cut and entries;
- *   <li>loses, at a crash during {@link #write}, nothing of what earlier calls wrote, and keeps of this one a prefix:
- *       the cut before the entries, an entry only with all before it;
- *   <li>never brings back an entry that was cut, once a later {@link #write} returned;
- *   <li>fails for good when a write or a sync fails: every later call throws too.
+ *   <li>return from {@link #write} only when the whole batch is durable, persisting term and vote first, and a restart
+ *       (a reset of the log to a snapshot) before the truncation and entries;
+ *   <li>after a crash during {@link #write}, keep everything from earlier calls and a prefix of this one: the
+ *       truncation before any entry, and an entry only with all entries before it;
+ *   <li>never bring back a truncated entry once a later {@link #write} has returned;
+ *   <li>fail permanently when a write or fsync fails: every later call also throws.
  * </ul>
  */
 public interface LogStore extends AutoCloseable {
 
-    /** The term and vote found when the store was opened. */
+    /** Returns the term and vote recovered when the store was opened. */
     HardState recoveredHardState();
 
-    /** The log found when the store was opened. */
+    /** Returns the log recovered when the store was opened. */
     StoredLog recoveredLog();
 
     /**
-     * Makes these durable, in order, with one write and one sync for all cuts and entries together (and one more for a
-     * changed term or vote). A restart needs some more: it makes the snapshot that was received and completed the current one,
-     * and drops the whole log.
+     * Makes a batch durable, in order, using one write and one fsync for all truncations and entries, plus more if the
+     * term or vote changed. A restart also needs more: it installs the completely received snapshot and discards the
+     * whole log.
      *
-     * @throws StorageFullException if there is no room for it: nothing of it was written, term and vote included, and
-     *     the call may be made again. Never thrown for a batch that has only terms and votes
-     * @throws IllegalArgumentException if the entries don't follow on the log, or term, vote or committed entries would
-     *     go back: nothing was written
-     * @throws StorageException if it failed; the store is unusable from then on, and what was asked for may or may not
-     *     be found at the next start
+     * @throws StorageFullException if the disk is full. Nothing was written, not even term and vote, and the call may
+     *     be retried. Never thrown for a batch that contains only terms and votes
+     * @throws IllegalArgumentException if the entries do not continue the log, or the batch would undo a term, a vote
+     *     or committed entries. Nothing was written
+     * @throws StorageException if the write failed. The store is then unusable, and the batch may or may not be present
+     *     at the next start
      */
     void write(List<Ready.Persist> batch) throws IOException;
 
     /**
-     * Makes sure of room for what a cluster needs to get out of trouble, since nothing was written for a while, and somebody else may fill the disk. Called by the log
-     * writer.
+     * Allocates the reserved disk space for the entries that a cluster needs to recover from a full disk. The log
+     * writer calls this when it has been idle for a while, since another process may fill the disk before the next
+     * write.
      *
-     * @throws StorageException if it failed; the store is unusable from then on
+     * @throws StorageException if it failed; the store is then unusable
      */
     void settle() throws IOException;
 
     /**
-     * Drops entries from the log's beginning that the current snapshot covers: as many as go easily, from the oldest on, none
-     * after {@code upTo}. Called by the log writer. Whoever reads them meanwhile gets them, or nothing.
+     * Deletes entries from the start of the log that the current snapshot covers. An implementation may keep entries
+     * that are costly to delete, such as part of a segment. Called by the log writer. A concurrent read returns either
+     * the entries or nothing.
      *
-     * @param upTo the last index that may go; beyond the snapshot's nothing does, and nothing at all while that is known to be damaged
-     * @return the index before the first that is still stored
-     * @throws StorageException if it failed; the store is unusable from then on
+     * @param upTo the last index that may be deleted. Entries after the snapshot are never deleted, and nothing is
+     *     deleted while the snapshot is known to be corrupt
+     * @return the index before the first stored entry
+     * @throws StorageException if it failed; the store is then unusable
      */
     long compact(long upTo) throws IOException;
 
     /**
-     * As {@link #compact}, where something is damaged that the current snapshot covers and nobody else has any more: nothing that it covers is
-     * given out from now on. Called by the log writer.
+     * Stops serving all entries that the current snapshot covers. Used instead of {@link #compact} when some of them
+     * are corrupt and no other member has them any more. Called by the log writer.
      *
-     * @return the index before the first that is still given out
+     * @return the index before the first entry that is still served
      */
     long beginAfterSnapshot() throws IOException;
 
-    /** Begins to look for damage. */
+    /** Starts a scrub, which looks for corruption. */
     Scrub scrub();
 
     /**
-     * Begins to mend what somebody came upon.
+     * Starts repairing corruption that was found in the log.
      *
-     * @param damage what a read or a {@linkplain #scrub scrub} has thrown
-     * @throws CorruptLogException the same, if it can't be mended while the log is in use: it is not in a part that is written to no more
+     * @param damage the exception thrown by a read or a {@linkplain #scrub scrub}
+     * @throws CorruptLogException the given exception, if the corruption is not in a sealed segment and so cannot be
+     *     repaired while the log is open
      */
     LiveRepair repair(CorruptLogException damage) throws IOException;
 
-    /** The snapshots that take the place of what was dropped. */
+    /** Returns the store of the snapshots that cover compacted entries. */
     SnapshotStore snapshots();
 
     /**
-     * Reads entries that an earlier {@link #write} has made durable.
+     * Reads entries that an earlier {@link #write} made durable.
      *
      * @param from the first index
-     * @param to the last index; entries beyond what is stored are left out
-     * @param maxBytes of records; the first entry is read however large it is
-     * @return entries without gaps from {@code from} on; empty only if {@code from} is not stored, or was dropped
-     * @throws StorageException if an entry is damaged: says which, in what file, at what offset
+     * @param to the last index; may be beyond the end of the log
+     * @param maxBytes the limit on record bytes; the first entry is returned regardless of its size
+     * @return consecutive entries starting at {@code from}; empty only if {@code from} is not stored or was compacted
+     * @throws StorageException if an entry is corrupt; the message names the entry, file and offset
      */
     List<LogEntry> read(long from, long to, int maxBytes) throws IOException;
 
     /**
-     * As {@link #read}, for whoever goes through much of the log and does not come back, such as a follower that is far behind, or a member that
-     * starts: it may be read past the system's cache, and fewer entries may come than would fit.
+     * Like {@link #read}, for one pass over much of the log, such as catching up a follower or replaying at start-up.
+     * May bypass the page cache, and may return fewer entries than would fit.
      */
     default List<LogEntry> readOnce(long from, long to, int maxBytes) throws IOException {
         return read(from, to, maxBytes);
     }
 
-    /** The last index that is durable: of an entry, or of the snapshot that the log begins with; 0 for an empty log. */
+    /**
+     * Returns the last durable index: that of the last entry, or of the snapshot if no entry follows it; 0 for an empty
+     * log.
+     */
     long lastIndex();
 
-    /** The index before the first that is stored: 0 if nothing was dropped. */
+    /** Returns the index before the first stored entry; 0 if nothing was compacted. */
     long baseIndex();
 
-    /** What the log takes on disk, without what is only filled with zeros. */
+    /** Returns the size of the log on disk in bytes, excluding preallocated space. */
     long logBytes();
 
-    /** What this store has done since it was opened. */
+    /** Returns the store's I/O counters since it was opened. */
     Counts counts();
 
     @Override
     void close() throws IOException;
 
     /**
-     * Counts, for tests and status.
+     * I/O counters, for tests and status reports.
      *
-     * @param writes of batches of entries
-     * @param syncs of the log
-     * @param hardStateSyncs of term and vote
-     * @param bytes of entries' records
+     * @param writes the number of batches written
+     * @param syncs the number of fsyncs of the log
+     * @param hardStateSyncs the number of times that term and vote were persisted
+     * @param bytes the record bytes written
      */
     record Counts(long writes, long syncs, long hardStateSyncs, long bytes) {}
 }

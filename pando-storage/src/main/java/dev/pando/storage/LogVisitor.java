@@ -3,15 +3,15 @@ package dev.pando.storage;
 import dev.pando.core.entry.LogEntry;
 import java.util.Optional;
 
-/** Is handed a log that may be damaged, in its order. */
+/** Receives the entries of a possibly corrupt log, in order. */
 public interface LogVisitor {
     void entry(LogEntry entry);
 
     /**
-     * Entries that can't be read.
+     * Reports a range of entries that cannot be read.
      *
-     * @param to the last of them; 0 where nobody knows how many there were
-     * @param why the first thing that was found wrong there, if any was
+     * @param to the last lost index; 0 if unknown
+     * @param why the first problem found in the range, if any
      */
     void lost(long from, long to, Optional<Finding> why);
 }

@@ -3,17 +3,17 @@ package dev.pando.storage;
 import java.nio.file.Path;
 
 /**
- * A member does not know any more in which term it is, or whom it has voted for there. It must neither vote nor acknowledge anything as long as
- * somebody may count on its vote: it could vote twice in a term.
+ * Thrown when a member's stored term and vote are lost. The member must neither vote nor acknowledge entries while
+ * another member may still rely on its earlier vote, because it could vote twice in one term.
  */
 public final class LostVoteException extends CorruptLogException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * Of a group.
+     * Creates the exception for one group.
      *
-     * @param file with term and vote
-     * @param what is wrong there: a sentence
+     * @param file the vote file
+     * @param what a sentence that describes the problem
      */
     public LostVoteException(Path file, String what) {
         super(file, 0, 0, what);

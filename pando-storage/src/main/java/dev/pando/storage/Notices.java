@@ -4,9 +4,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where storage says what those should know who run it: whoever owns it knows whose it is. Called by any thread. */
+/**
+ * Receives the storage layer's log messages, so that the owner can attribute them to a member. Called from any thread.
+ */
 public interface Notices {
-    /** To the logger {@code dev.pando.storage}, for storage that no member runs on. */
+    /** Writes to the logger {@code dev.pando.storage}. For storage that no running member owns. */
     Notices LOGGED = new Notices() {
         private final Logger log = LoggerFactory.getLogger("dev.pando.storage");
 
@@ -22,12 +24,12 @@ public interface Notices {
     };
 
     /**
-     * Something has happened that needs nobody.
+     * Logs an event that needs no action.
      *
-     * @param message with {@code {}} for each argument
+     * @param message the message, with {@code {}} for each argument
      */
     void info(String message, @Nullable Object... arguments);
 
-    /** The same for what somebody should look at. */
+    /** Like {@link #info}, for an event that an operator should look at. */
     void warn(String message, @Nullable Object... arguments);
 }

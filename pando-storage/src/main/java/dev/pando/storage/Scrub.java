@@ -3,15 +3,17 @@ package dev.pando.storage;
 import java.io.IOException;
 
 /**
- * Reads what is stored and written to no more, to find damage while others can still help: the log's sealed segments, oldest first, and the
- * current snapshot; then all of it again. Past the system's cache, where that can be, so that it sees what the disk has. For one thread.
+ * Re-reads immutable stored data to find corruption while other members can still supply a good copy. Each pass reads
+ * the sealed segments, oldest first, then the current snapshot. Uses direct I/O where possible, to check the disk
+ * rather than the page cache. Not thread-safe.
  */
 public interface Scrub extends AutoCloseable {
     /**
-     * Reads and checks the next piece.
+     * Reads and verifies the next chunk of data.
      *
-     * @return how many bytes it had: about 256 KiB, more where an entry is larger; 0 when all was read, and the next call begins anew
-     * @throws CorruptLogException if something is damaged; the next call goes on behind that file
+     * @return the number of bytes read: about 256 KiB, or more for a large entry; 0 at the end of a pass, after which
+     *     the next call starts a new pass
+     * @throws CorruptLogException if corruption is found; the next call continues with the next file
      */
     long next() throws IOException;
 

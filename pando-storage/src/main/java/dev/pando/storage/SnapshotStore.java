@@ -6,84 +6,96 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's snapshots on disk (§5.1): one that is current, and those in the making. What is in them is bytes here.
+ * Stores a group's snapshots (§5.1): the current one, and those being written or received. Their content is opaque
+ * bytes.
  *
- * <p>May be called by several threads; each writer, reader and transfer by one at a time. A failed write or sync makes that
- * writer or transfer unusable, and harms neither the current snapshot nor the log.
+ * <p>Thread-safe, but each writer, reader and transfer must be used by one thread at a time. A failed write or fsync
+ * makes that writer or transfer unusable, and affects neither the current snapshot nor the log.
  */
 public interface SnapshotStore {
 
     /**
-     * A snapshot that is whole and durable.
+     * A complete, durable snapshot.
      *
-     * @param point what it stands for
-     * @param id drawn at random when it was taken: copies of it have the same, and the same bytes
-     * @param fileBytes of its file
+     * @param point the log position that the snapshot covers
+     * @param id generated randomly when the snapshot was taken; copies have the same ID and the same bytes
+     * @param fileBytes the size of the snapshot file
      */
     record Snapshot(SnapshotPoint point, long id, long fileBytes) {}
 
-    /** The newest; null as long as there is none. Goes back to an older one only where that {@linkplain #replace replaces} a damaged one. */
+    /**
+     * Returns the newest snapshot, or null if there is none. Moves back to an older snapshot only when that one
+     * {@linkplain #replace replaces} a corrupt one.
+     */
     @Nullable Snapshot current();
 
-    /** Whether the current one was found damaged by whoever read it. Another one of the same entry may take its place. */
+    /**
+     * Returns whether a reader found the current snapshot corrupt. If so, another snapshot of the same index may
+     * replace it.
+     */
     boolean isDamaged();
 
-    /** Whether it is a snapshot that is damaged, and not the log. */
+    /** Returns whether the corruption is in a snapshot rather than in the log. */
     boolean isIn(CorruptLogException damage);
 
     /**
-     * Begins to receive another member's snapshot that takes the place of the current one when it is {@linkplain Transfer#complete complete}, if
-     * that is {@linkplain #isDamaged damaged} then. It may be of an earlier entry: the log has all that come after it.
+     * Starts receiving another member's snapshot as a replacement. On {@linkplain Transfer#complete completion} it
+     * replaces the current snapshot if that is still {@linkplain #isDamaged corrupt}. The replacement may be older,
+     * provided that the log has all entries after it.
      *
-     * @throws StorageFullException if there is no room
+     * @throws StorageFullException if the disk is full
      */
     Transfer replace(Snapshot snapshot) throws IOException;
 
-    /** Reads all of the current one once more: it may have been the way to the disk that was at fault. {@link #isDamaged} says what has come of it. */
+    /**
+     * Re-reads the whole current snapshot, in case the earlier read error was transient. {@link #isDamaged} reports the
+     * result.
+     */
     void checkAgain() throws IOException;
 
     /**
-     * Lets the next start know that the current one {@linkplain #isDamaged is damaged}, and that no other can take its place in a log that begins
-     * where this one does. What it stood for counts as lost then, and is put back before the member runs: see {@link LogRepair}. Only for a member that stops.
+     * Marks the current snapshot as {@linkplain #isDamaged corrupt} for the next start. Used when no available snapshot
+     * can replace it, given where the log starts. The entries that it covered then count as lost, and are restored
+     * before the member runs; see {@link LogRepair}. Call only on a member that is stopping.
      */
     void setAside() throws IOException;
 
     /**
-     * Begins a snapshot of this member's own.
+     * Starts writing a local snapshot.
      *
-     * @throws StorageFullException if there is no room
+     * @throws StorageFullException if the disk is full
      */
     Writer create(SnapshotPoint point) throws IOException;
 
     /**
-     * Opens the current snapshot; it can be read to its end whatever becomes current meanwhile.
+     * Opens the current snapshot. It stays readable to its end even if a newer snapshot becomes current.
      *
-     * @return null if there is none
-     * @throws CorruptLogException if it is damaged
+     * @return null if there is no snapshot
+     * @throws CorruptLogException if the snapshot is corrupt
      */
     @Nullable Reader open() throws IOException;
 
     /**
-     * Begins to receive a snapshot from another member, or goes on where that was broken off, be it before a crash. There is
-     * one at a time: what was received of another one is dropped.
+     * Starts receiving a snapshot from another member, or resumes an interrupted transfer, even after a crash. Only one
+     * transfer exists at a time: partial data of any other snapshot is discarded.
      *
-     * @throws StorageFullException if there is no room
+     * @throws StorageFullException if the disk is full
      */
     Transfer receive(Snapshot snapshot) throws IOException;
 
-    /** A snapshot in the making. Closed without having been finished it leaves nothing behind. */
+    /** Writes a new snapshot. Closing the writer before {@link #finish} discards what was written. */
     interface Writer extends AutoCloseable {
         /**
-         * Adds to the content.
+         * Appends to the snapshot's content.
          *
-         * @throws StorageFullException if there is no room; it can't be finished any more
+         * @throws StorageFullException if the disk is full; the snapshot can then no longer be finished
          */
         void write(ByteBuffer content) throws IOException;
 
         /**
-         * Makes it durable, and current unless a newer one is already.
+         * Makes the snapshot durable, and makes it current unless a newer snapshot already is.
          *
-         * @return whether it became current
+         * @return whether the snapshot became current
          */
         boolean finish() throws IOException;
 
@@ -91,22 +103,22 @@ public interface SnapshotStore {
         void close() throws IOException;
     }
 
-    /** Reads one snapshot, which stays as long as somebody does. */
+    /** Reads one snapshot. Its file is not deleted while a reader is open. */
     interface Reader extends AutoCloseable {
         Snapshot snapshot();
 
         /**
-         * Reads on in the content, which is checked before any of it is given out.
+         * Reads the next bytes of content. All bytes are verified before they are returned.
          *
-         * @return how many bytes; -1 at the end, when the checksum over all of it was found right
-         * @throws CorruptLogException if it is damaged
+         * @return the number of bytes read; -1 at the end, once the checksum of the whole content has been verified
+         * @throws CorruptLogException if the snapshot is corrupt
          */
         int read(ByteBuffer target) throws IOException;
 
         /**
-         * A piece of the file, as it is on disk, for another member.
+         * Reads a chunk of the raw snapshot file, to send to another member.
          *
-         * @return bytes from {@code position} on, at most {@code maxBytes}: fewer only at the end
+         * @return at most {@code maxBytes} bytes from {@code position}; fewer only at the end of the file
          */
         ByteBuffer piece(long position, int maxBytes) throws IOException;
 
@@ -114,24 +126,25 @@ public interface SnapshotStore {
         void close() throws IOException;
     }
 
-    /** A snapshot that comes from another member, piece by piece. Closed, it can be gone on with later. */
+    /** Receives a snapshot from another member, chunk by chunk. A closed transfer can be resumed later. */
     interface Transfer extends AutoCloseable {
-        /** How many bytes of the file are here: where the next piece goes. */
+        /** Returns the number of bytes received, which is the offset of the next chunk. */
         long received();
 
         /**
-         * Adds the next piece.
+         * Appends the next chunk.
          *
-         * @throws IllegalArgumentException if it would go beyond the end
-         * @throws StorageFullException if there is no room; what was received so far stays
+         * @throws IllegalArgumentException if the chunk would go beyond the end of the snapshot
+         * @throws StorageFullException if the disk is full; the data received so far is kept
          */
         void append(ByteBuffer piece) throws IOException;
 
         /**
-         * Checks all of it, and makes it durable. It becomes current by {@link LogStore#write} with a restart at its point.
+         * Verifies the whole snapshot and makes it durable. It becomes current when {@link LogStore#write} is called
+         * with a restart at its point.
          *
-         * @return what it stands for
-         * @throws CorruptLogException if it is not what it should be; what was received is dropped
+         * @return the log position that the snapshot covers
+         * @throws CorruptLogException if verification fails; the received data is discarded
          */
         SnapshotPoint complete() throws IOException;
 

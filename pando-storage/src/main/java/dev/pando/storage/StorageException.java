@@ -2,7 +2,9 @@ package dev.pando.storage;
 
 import java.io.IOException;
 
-/** The storage can't be used as it is. The message says what is wrong, where, and what to do. */
+/**
+ * Thrown when the storage cannot be used in its current state. The message says what is wrong, where, and what to do.
+ */
 public class StorageException extends IOException {
     private static final long serialVersionUID = 1L;
 

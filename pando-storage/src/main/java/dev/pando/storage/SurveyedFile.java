@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A file that was read from its first byte to its last.
+ * The result of verifying one whole file.
  *
- * @param path where it is
- * @param bytes its size
- * @param holds what is in it, in a few words
- * @param findings what is to be said of it, in the order of the file; at most a hundred or so
+ * @param path the file's path
+ * @param bytes the file's size
+ * @param holds a short description of the file's contents
+ * @param findings the findings in file order; limited to about a hundred
  */
 public record SurveyedFile(Path path, long bytes, String holds, List<Finding> findings) {
     public SurveyedFile {

@@ -2,17 +2,20 @@ package dev.pando.storage;
 
 import java.nio.file.Path;
 
-/** What is stored is sound, and has something that this member does not know: a newer version wrote it. Nothing has been changed. */
+/**
+ * Thrown when stored data is intact but was written by a newer version, in a form that this member does not support.
+ * Nothing has been changed.
+ */
 public final class UnknownFormatException extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    /** @param known the only format that this version knows */
+    /** @param known the only format version that this version of Pando supports */
     public UnknownFormatException(Path file, String format, int known) {
-        super(file + " is of format " + format + ", and this version knows only format " + known
-                + ": it was written by a newer version of Pando. Start that version, or a newer one.");
+        super(file + " has format version " + format + ", but this version of Pando supports only format " + known
+                + ". The file was written by a newer version of Pando. Run that version or a newer one.");
     }
 
-    /** @param what says where, what is not known, and what to do */
+    /** @param what the message: where the data is, what is unsupported, and what to do */
     public UnknownFormatException(String what) {
         super(what);
     }

@@ -103,7 +103,7 @@ final class PandoAutoConfigurationTest {
             assertThat(context.getStartupFailure()).hasCauseInstanceOf(InvalidDataException.class);
             FailureAnalysis analysis =
                     Objects.requireNonNull(new PandoFailureAnalyzer().analyze(context.getStartupFailure()));
-            assertThat(analysis.getDescription()).contains("There is no member's data in " + dir);
+            assertThat(analysis.getDescription()).contains("There is no member data in " + dir);
             assertThat(analysis.getAction()).contains("pando.found=true", "pando.join=HOST:PORT", "pando.data-dir");
         });
     }

@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a member is to get into its cluster. Kept, so that a join goes on after a crash as it was begun.
+ * Describes how a member joins its cluster. Persisted so that a join resumes with the same settings after a crash.
  *
- * @param via addresses to join through, {@code host:port}; none for a founder
- * @param isReplica whether it joins as a read replica, which stays without a vote
- * @param replaced the member that goes as this one comes, since its disk is lost; null if nobody does
+ * @param via the {@code host:port} addresses to join through; empty for the member that bootstraps the cluster
+ * @param isReplica whether the member joins as a non-voting read replica
+ * @param replaced the member that this one replaces because its disk was lost; null if none
  */
 public record Admission(
         List<String> via, boolean isReplica, @Nullable MemberId replaced) {
-    /** Of a founder, who asks nobody. */
+    /** The admission of the member that bootstraps a cluster. */
     public static final Admission NONE = new Admission(List.of(), false, null);
 
     public Admission {

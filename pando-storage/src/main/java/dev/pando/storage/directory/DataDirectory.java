@@ -26,20 +26,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's data directory, locked as long as it is open:
+ * A member's data directory, locked while it is open.
  *
  * <pre>
  * lock                            held while the directory is open
- * identity                        who the member is
- * groups/GROUP/vote               term and vote of a group; GROUP is 16 hexadecimal digits
- * groups/GROUP/log/SEQUENCE.log   its log
- * groups/GROUP/snapshots/         its snapshots: what the log no longer has
+ * identity                        the member's identity
+ * groups/GROUP/vote               a group's term and vote; GROUP is 16 hexadecimal digits
+ * groups/GROUP/log/SEQUENCE.log   the group's log segments
+ * groups/GROUP/snapshots/         the group's snapshots
  * </pre>
  *
- * <p>Refuses, by name and without changing anything, whatever is not sound: storage that is empty is never taken for a
- * known member's, and a folder with somebody else's files is never made a member's.
+ * <p>An invalid directory is left unchanged and rejected with an error that names the file. In particular, empty
+ * storage is never accepted for an established member, and a directory with unrelated files never becomes a data
+ * directory.
  *
- * <p>For one thread at a time; the stores that it opens say themselves who may call them.
+ * <p>Not thread-safe. The stores that it opens document their own threading rules.
  */
 public final class DataDirectory implements AutoCloseable {
     private static final String LOCK = "lock";
@@ -47,7 +48,9 @@ public final class DataDirectory implements AutoCloseable {
     private static final String NEW_IDENTITY = "identity.new";
     private static final String GROUPS = "groups";
 
-    /** What an empty directory may hold: what an earlier attempt left, and what a file system puts into its root. */
+    /**
+     * Names allowed in an empty directory: leftovers of an earlier attempt, and what a file system puts in its root.
+     */
     private static final Set<String> EMPTY = Set.of(LOCK, NEW_IDENTITY, "lost+found");
 
     private final Disk disk;
@@ -66,10 +69,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens a data directory, and creates it where there is none.
+     * Opens a data directory, creating it if it does not exist.
      *
      * @throws DataDirectoryInUseException if another member has it open
-     * @throws StorageException if it can't be used as it is: says why, and what to do
+     * @throws StorageException if the directory cannot be used; the message says why and what to do
      */
     public static DataDirectory open(Disk disk, Path directory, LogOptions options) throws IOException {
         List<String> names = list(disk, directory);
@@ -87,25 +90,25 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Whether a member's data is there: one that belongs to a cluster, or has begun to join one.
+     * Returns whether the directory holds the data of a member that belongs to a cluster or has started to join one.
      *
-     * @throws StorageException if that can't be seen
+     * @throws StorageException if the directory cannot be read
      */
     public static boolean holdsMember(Disk disk, Path directory) throws StorageException {
         return list(disk, directory).contains(IDENTITY);
     }
 
     /**
-     * Opens the data directory of a member that there has been. Creates nothing where there is none, so that a disk that
-     * isn't mounted is noticed.
+     * Opens the data directory of an existing member. Creates nothing, so that an unmounted disk is noticed.
      *
-     * @throws StorageException if no member's data is there, and as {@link #open}
+     * @throws StorageException if the directory holds no member data, or for the same reasons as {@link #open}
      */
     public static DataDirectory openExisting(Disk disk, Path directory, LogOptions options) throws IOException {
         if (!holdsMember(disk, directory)) {
             throw new StorageException(
-                    "There is no member's data in " + directory
-                            + ". Is its disk mounted, and the path right? To make a new member there, start a cluster or join one.");
+                    "There is no member data in " + directory
+                            + ". Check that the disk is mounted and the path is correct. To create a new member"
+                            + " there, start a cluster or join one.");
         }
         return open(disk, directory, options);
     }
@@ -114,8 +117,8 @@ public final class DataDirectory implements AutoCloseable {
         Disk.Lock lock = disk.lock(directory.resolve(LOCK));
         try {
             List<String> names = disk.list(directory);
-            checkIsOurs(directory, names); // again: somebody else may have been at it until just now
-            disk.syncDirectory(directory); // whoever saved the identity may have ended before it did so
+            checkIsOurs(directory, names); // check again: another process may have held the lock until now
+            disk.syncDirectory(directory); // the process that saved the identity may have died before this fsync
             Identity identity = names.contains(IDENTITY) ? readIdentity(disk, directory.resolve(IDENTITY)) : null;
             return new DataDirectory(disk, directory, options, lock, identity);
         } catch (IOException | RuntimeException e) {
@@ -129,7 +132,8 @@ public final class DataDirectory implements AutoCloseable {
             return disk.list(directory);
         } catch (NotDirectoryException | FileAlreadyExistsException e) {
             throw new StorageException(
-                    directory + " is not a directory. Give the path of one, or of one to be made.", e);
+                    directory + " is not a directory. Specify an existing directory, or a path where one can be"
+                            + " created.", e);
         } catch (IOException e) {
             throw unusable(directory, e);
         }
@@ -141,20 +145,21 @@ public final class DataDirectory implements AutoCloseable {
         }
         if (names.contains(GROUPS)) {
             throw new StorageException(
-                    directory.resolve(IDENTITY) + " is missing, although the directory holds a member's"
-                            + " log. Put the file back, or give this member an empty directory and let it join as a new one.");
+                    directory.resolve(IDENTITY)
+                            + " is missing, although the directory holds a member's log. Restore the file, or"
+                            + " give this member an empty directory and let it join as a new member.");
         }
         List<String> foreign =
                 names.stream().filter(name -> !EMPTY.contains(name)).toList();
         if (!foreign.isEmpty()) {
-            throw new StorageException(directory + " holds files that are not Pando's, such as '" + foreign.get(0)
-                    + "'. Give the member an empty directory, or one of its own to be made.");
+            throw new StorageException(directory + " contains files that do not belong to Pando, such as '"
+                    + foreign.get(0) + "'. Specify an empty directory, or a path that does not exist yet.");
         }
     }
 
     private static StorageException unusable(Path directory, IOException e) {
         return new StorageException(
-                directory + " can't be used: " + e + ". The member needs a directory that it may read and write.", e);
+                directory + " cannot be used: " + e + ". The member needs a directory that it can read and write.", e);
     }
 
     private static Identity readIdentity(Disk disk, Path path) throws IOException {
@@ -167,9 +172,9 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    // ---- for whoever looks after a member that does not run ----
+    // ---- offline inspection ----
 
-    /** The groups that a directory has data of, damaged or not. */
+    /** Returns the IDs of the groups that have data in a directory, including corrupt data. */
     public static List<Long> groups(Disk disk, Path directory) throws IOException {
         if (!list(disk, directory).contains(GROUPS)) {
             return List.of();
@@ -180,17 +185,17 @@ public final class DataDirectory implements AutoCloseable {
                 .toList();
     }
 
-    /** Where a group's data is. */
+    /** Returns the directory that holds a group's data. */
     public static Path groupFolder(Path directory, long group) {
         return directory.resolve(GROUPS).resolve("%016x".formatted(group));
     }
 
-    /** @throws DataDirectoryInUseException if a member runs in it */
+    /** @throws DataDirectoryInUseException if a member is running in the directory */
     public static Disk.Lock lock(Disk disk, Path directory) throws IOException {
         return disk.lock(directory.resolve(LOCK));
     }
 
-    /** What the file says that tells who the member is. */
+    /** Reads and verifies the identity file. */
     public static SurveyedFile surveyIdentity(Disk disk, Path directory) throws IOException {
         Path path = directory.resolve(IDENTITY);
         try {
@@ -199,34 +204,36 @@ public final class DataDirectory implements AutoCloseable {
             return new SurveyedFile(path, IdentityFile.encode(found).length, holds, List.of());
         } catch (NoSuchFileException e) {
             Finding missing = Finding.damage(path, 0, 0, "the file is missing.");
-            return new SurveyedFile(path, 0, "who the member is", List.of(missing));
+            return new SurveyedFile(path, 0, "member identity", List.of(missing));
         } catch (StorageException e) {
-            return new SurveyedFile(path, 0, "who the member is", List.of(Finding.of(e, path)));
+            return new SurveyedFile(path, 0, "member identity", List.of(Finding.of(e, path)));
         }
     }
 
-    /** Where it is. */
+    /** Returns the directory's path. */
     public Path path() {
         return directory;
     }
 
-    /** Who the member is; empty if none has been here yet. */
+    /** Returns the member's identity; empty if none has been saved yet. */
     public Optional<Identity> identity() {
         return Optional.ofNullable(identity);
     }
 
     /**
-     * Makes an identity durable: the old one or the new one is there after a crash, never neither. That a member {@link Identity#isOver
-     * never comes back} needs no room: where there is none, it is written over the old one, and a crash meanwhile leaves neither.
+     * Durably and atomically saves an identity: after a crash, either the old or the new one is present.
      *
-     * @throws IllegalArgumentException if it is another member's
-     * @throws StorageFullException if there is no room; the old one is still there
-     * @throws StorageException if it failed; whether the old or the new one is there is not known
+     * <p>The exception is a {@linkplain Identity#isOver terminal} identity on a full disk. It overwrites the old one in
+     * place, and a crash during that write can leave neither.
+     *
+     * @throws IllegalArgumentException if the identity belongs to another member
+     * @throws StorageFullException if the disk is full; the old identity is still present
+     * @throws StorageException if the write failed; either the old or the new identity may be present
      */
     public void save(Identity newIdentity) throws IOException {
         if (identity != null && !identity.member().equals(newIdentity.member())) {
-            throw new IllegalArgumentException("The directory is member " + identity.member() + "'s and can't become "
-                    + newIdentity.member() + "'s.");
+            throw new IllegalArgumentException("The data directory belongs to member " + identity.member()
+                    + " and cannot be assigned to member " + newIdentity.member() + ".");
         }
         Path unfinished = directory.resolve(NEW_IDENTITY);
         try {
@@ -245,7 +252,10 @@ public final class DataDirectory implements AutoCloseable {
         identity = newIdentity;
     }
 
-    /** A member that is over must not begin again for want of room; with an identity that is half written it doesn't either. */
+    /**
+     * Overwrites the identity in place. A full disk must not let a member in a terminal state start again, and a
+     * half-written identity also prevents a start.
+     */
     private void saveWithoutRoom(Identity newIdentity, DiskFullException full) throws IOException {
         if (identity == null || !newIdentity.isOver()) {
             throw new StorageFullException(directory, 1, full);
@@ -263,17 +273,17 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens the storage of a group; makes it, unless the member {@link Identity#hasHistory has been at work before}.
+     * Opens a group's storage. Creates it if absent, unless the member {@linkplain Identity#hasHistory has run before}.
      *
-     * @throws IllegalStateException if it is open already, or nobody's identity was saved yet
-     * @throws StorageException as {@link SegmentedLog#open}
+     * @throws IllegalStateException if the group is already open, or no identity has been saved yet
+     * @throws StorageException for the same reasons as {@link SegmentedLog#open}
      */
     public LogStore openGroup(long group) throws IOException {
         if (identity == null) {
-            throw new IllegalStateException("An identity has to be saved before a group is opened.");
+            throw new IllegalStateException("An identity must be saved before a group is opened.");
         }
         if (open.containsKey(group)) {
-            throw new IllegalStateException("Group " + group + " is open already.");
+            throw new IllegalStateException("Group " + group + " is already open.");
         }
         Path folder = groupFolder(directory, group);
         try {
@@ -290,23 +300,23 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Reads all of a group's log, to put together again what is damaged of it. The group must not be open, nor be opened meanwhile.
+     * Scans a group's whole log in order to repair it. The group must stay closed during the repair.
      *
-     * @throws StorageException as {@link OfflineLogRepair#examine}
+     * @throws StorageException for the same reasons as {@link OfflineLogRepair#examine}
      */
     public LogRepair examineGroup(long group) throws IOException {
         if (open.containsKey(group)) {
-            throw new IllegalStateException("Group " + group + " is open.");
+            throw new IllegalStateException("Group " + group + " cannot be examined while it is open.");
         }
         return OfflineLogRepair.examine(disk, groupFolder(directory, group), group, options);
     }
 
     /**
-     * Copies all that is in it to a folder beside it, durably; for a member that does not run.
+     * Durably copies the whole directory to a sibling directory. The member must not be running.
      *
-     * @param suffix such as {@code .before-recovery}
-     * @return the folder: this one's name with the suffix behind it, and a number if there is one already
-     * @throws StorageException if that fails, or there is no room; nothing here has changed
+     * @param suffix appended to the directory's name, such as {@code .before-recovery}
+     * @return the path of the copy; a number is appended if the name is already taken
+     * @throws StorageException if the copy fails or the disk is full; this directory is unchanged
      */
     public Path copyAside(String suffix) throws IOException {
         Path aside = null;
@@ -325,7 +335,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Closes the stores that are still open, and lets go of the lock. */
+    /** Closes any stores that are still open and releases the lock. */
     @Override
     public void close() throws IOException {
         try {

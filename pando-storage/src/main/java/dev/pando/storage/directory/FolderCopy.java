@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** Copies a folder with all that is in it, durably. */
+/** Copies a directory recursively and durably. */
 final class FolderCopy {
     private static final int BUFFER_BYTES = 1 << 20;
 
@@ -20,10 +20,10 @@ final class FolderCopy {
     }
 
     /**
-     * Copies it.
+     * Copies a directory.
      *
-     * @param to a folder that is not there, or is empty
-     * @param except names in the folder itself that are left out
+     * @param to a directory that is empty or does not exist
+     * @param except top-level names to skip
      */
     void copy(Path from, Path to, Set<String> except) throws IOException {
         disk.createDirectories(to);

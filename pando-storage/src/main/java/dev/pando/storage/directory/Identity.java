@@ -4,29 +4,29 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 
 /**
- * Who a member is, and how far it has come in becoming one. Synced to disk before the member first speaks.
+ * A member's identity and lifecycle state. Made durable before the member sends its first message.
  *
- * @param member drawn once, and never changed
- * @param cluster {@link ClusterId#UNKNOWN} for a joiner that was not told yet
- * @param state how far it has come
- * @param advertised address under which others reach it, {@code host:port}
- * @param admission how it is to get into its cluster
+ * @param member the member's ID; generated once and never changed
+ * @param cluster the cluster's ID; {@link ClusterId#UNKNOWN} for a joining member that has not learned it yet
+ * @param state the lifecycle state
+ * @param advertised the {@code host:port} address at which others reach the member
+ * @param admission how the member joins its cluster
  */
 public record Identity(MemberId member, ClusterId cluster, State state, String advertised, Admission admission) {
 
-    /** How far a member has come. */
+    /** A member's lifecycle state. */
     public enum State {
-        /** It is to be the first of a new cluster, whose first configuration may not be in its log yet. */
+        /** The member is bootstrapping a new cluster. The first configuration may not be in its log yet. */
         FOUNDING,
-        /** It asks to be let into a cluster, and may not have been. */
+        /** The member is asking to join a cluster, and may not have been admitted yet. */
         JOINING,
-        /** It belongs to its cluster: from now on its log, term and vote must be there. */
+        /** The member belongs to its cluster. From now on its log, term and vote must exist. */
         ESTABLISHED,
-        /** It is made out of a backup, of which not all may be there. */
+        /** The member is being restored from a backup, and the restore may be incomplete. */
         RESTORING,
-        /** It was removed, and doesn't come back by itself. */
+        /** The member was removed from the cluster, and does not rejoin by itself. */
         REMOVED,
-        /** Its storage lacks what it had promised to have; nobody may rely on it any more. */
+        /** The member's storage has lost data that it acknowledged, so the cluster must no longer rely on it. */
         LACKING
     }
 
@@ -34,39 +34,39 @@ public record Identity(MemberId member, ClusterId cluster, State state, String a
         checkLine(advertised);
     }
 
-    /** Whether the member may have said or promised anything that only its storage knows. */
+    /** Returns whether the member may have cast votes or acknowledged entries that only its storage records. */
     public boolean hasHistory() {
         return state == State.ESTABLISHED || state == State.REMOVED || state == State.LACKING;
     }
 
-    /** Whether the member never comes back with this storage. */
+    /** Returns whether the state is terminal: the member never runs again with this storage. */
     public boolean isOver() {
         return state == State.REMOVED || state == State.LACKING;
     }
 
-    /** The same member, further on. */
+    /** Returns a copy with another state. */
     public Identity withState(State newState) {
         return new Identity(member, cluster, newState, advertised, admission);
     }
 
-    /** The same member, which has learnt what cluster it joins. */
+    /** Returns a copy with the ID of the cluster that the member is joining. */
     public Identity withCluster(ClusterId newCluster) {
         return new Identity(member, newCluster, state, advertised, admission);
     }
 
-    /** The same member at another address. */
+    /** Returns a copy with another advertised address. */
     public Identity withAdvertised(String address) {
         return new Identity(member, cluster, state, address, admission);
     }
 
-    /** The same member, which tries to get in in another way. */
+    /** Returns a copy with another admission. */
     public Identity withAdmission(Admission other) {
         return new Identity(member, cluster, state, advertised, other);
     }
 
     static void checkLine(String address) {
         if (address.isBlank() || address.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException("Not an address: '" + address + "'. It has the form host:port.");
+            throw new IllegalArgumentException("Invalid address '" + address + "': expected host:port.");
         }
     }
 }

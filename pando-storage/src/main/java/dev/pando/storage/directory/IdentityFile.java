@@ -13,8 +13,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity as text: a line each, {@code name value}, and a last line with the checksum of all before it. The first
- * and the last line keep their form in every future format.
+ * Encodes and decodes the identity file: text lines of the form {@code name value}, ending with a line that holds the
+ * checksum of all preceding lines. The first and last lines keep their form in every future format.
  */
 final class IdentityFile {
     private static final int FORMAT = 1;
@@ -47,11 +47,11 @@ final class IdentityFile {
     }
 
     /**
-     * Reads an identity.
+     * Decodes an identity.
      *
-     * @param path for messages
-     * @throws CorruptLogException if it is damaged
-     * @throws StorageException if it is of a newer format
+     * @param path the file's path, for error messages
+     * @throws CorruptLogException if the file is corrupt
+     * @throws StorageException if the file has a newer format
      */
     static Identity decode(byte[] bytes, Path path) throws StorageException {
         String text = new String(bytes, StandardCharsets.UTF_8);
@@ -60,7 +60,7 @@ final class IdentityFile {
                 && crcAt > 0
                 && text.substring(crcAt).equals(CRC + crcOf(text.substring(0, crcAt)) + "\n");
         if (!intact) {
-            throw damaged(path, "the identity's checksum is wrong.");
+            throw damaged(path, "the checksum of the identity file is wrong.");
         }
         List<String> lines = text.substring(0, crcAt).lines().toList();
         String format = lines.get(0).substring(TITLE.length());
@@ -93,7 +93,7 @@ final class IdentityFile {
     private static boolean isReplica(List<String> lines) {
         String as = optional(lines, "as");
         if (as != null && !as.equals(REPLICA)) {
-            throw new IllegalArgumentException("nobody joins as '" + as + "'.");
+            throw new IllegalArgumentException("the line 'as' has the unknown role '" + as + "'.");
         }
         return as != null;
     }

@@ -1,4 +1,9 @@
-/** A member's data directory: who the member is, and the storage of its groups. */
+/**
+ * A member's data directory: its identity and the storage of its groups.
+ *
+ * <p>This package is internal to Pando, although it is exported. The storage extension points are
+ * {@link dev.pando.storage.LogStore}, {@link dev.pando.storage.Disk} and the types in their signatures.
+ */
 @NullMarked
 package dev.pando.storage.directory;
 

@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A member's data directory, looked at while the member does not run, be it damaged or of a member that refuses to start. Nothing is
- * changed in it but by {@link #repair}. For one thread.
+ * Inspects the data directory of a stopped member, even if it is corrupt or the member fails to start. Only
+ * {@link #repair} changes the directory. Not thread-safe.
  */
 public final class OfflineDirectory implements AutoCloseable {
     private static final String COPY_SUFFIX = ".before-repair";
@@ -38,27 +38,28 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens a directory for reading, which works where nothing can be written. Members can't start in it until this is closed;
-     * others who only read it can.
+     * Opens a directory for reading; this also works on a read-only disk. Until it is closed, no member can start in
+     * the directory, but other readers can open it.
      *
-     * @throws DataDirectoryInUseException if a member runs in it
-     * @throws StorageException if no member's data is there
+     * @throws DataDirectoryInUseException if a member is running in the directory
+     * @throws StorageException if the directory holds no member data
      */
     public static OfflineDirectory open(Path path) throws IOException {
         return open(new FileDiskForReading(), path);
     }
 
-    /** As {@link #open(Path)}, on any disk. */
+    /** Like {@link #open(Path)}, on the given disk. */
     public static OfflineDirectory open(Disk disk, Path path) throws IOException {
         List<Long> groups = DataDirectory.groups(disk, path);
         if (groups.isEmpty() && !DataDirectory.holdsMember(disk, path)) {
-            throw new StorageException("There is no member's data in " + path
-                    + ". Give the directory that the member was started with: the one with the file 'identity' in it.");
+            throw new StorageException("There is no member data in " + path
+                    + ". Specify the data directory that the member was started with; it contains a file named"
+                    + " 'identity'.");
         }
         return new OfflineDirectory(disk, path, groups, DataDirectory.lock(disk, path));
     }
 
-    /** Reads every byte of it, and finds out what would come of a start. */
+    /** Verifies every byte of the directory, and determines what would happen if the member were started. */
     public Verification verify() throws IOException {
         List<SurveyedFile> files = new ArrayList<>();
         files.add(DataDirectory.surveyIdentity(disk, path));
@@ -73,7 +74,7 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     /**
-     * Reads the log, committed or not, with what is lost of it. Where there are several groups, one after the other.
+     * Passes the log's entries, committed or not, and any lost ranges to a visitor. Reads groups one after another.
      *
      * @param from the first index
      * @param to the last index
@@ -91,18 +92,19 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     /**
-     * Does now what the next start would do to what a crash has left, and tells of it; copies everything first, if there is anything
-     * to do. Never does more than a start: what was durable and is damaged stays as it is.
+     * Runs the crash recovery that the next start would run, and reports the changes. If anything needs to change,
+     * copies the whole directory first. Does no more than a start would: corruption of durable data is not repaired.
      *
-     * @param isTrial only tell what would be done
-     * @throws DataDirectoryInUseException if a member runs in it
-     * @throws StorageException if the member would not start: says why, and what to do. Nothing was changed
+     * @param isTrial whether to only report what would be done (a dry run)
+     * @throws DataDirectoryInUseException if a member is running in the directory
+     * @throws StorageException if the member would fail to start; the message says why and what to do. Nothing was
+     *     changed
      */
     public static Repair repair(Path path, boolean isTrial) throws IOException {
         return repair(isTrial ? new FileDiskForReading() : new FileDisk(), path, isTrial);
     }
 
-    /** As {@link #repair(Path, boolean)}, on any disk. */
+    /** Like {@link #repair(Path, boolean)}, on the given disk. */
     static Repair repair(Disk disk, Path path, boolean isTrial) throws IOException {
         Repair planned;
         try (OfflineDirectory directory = open(disk, path)) {
@@ -130,12 +132,12 @@ public final class OfflineDirectory implements AutoCloseable {
             cuts.addAll(log(group).tornWrites());
         }
         List<Path> deletes = start.deletes().stream()
-                .filter(file -> !file.toString().endsWith(UNFINISHED)) // such as each member leaves
+                .filter(file -> !file.toString().endsWith(UNFINISHED)) // every member leaves such files
                 .toList();
         return new Repair(cuts, deletes, start.lastIndex(), start.commitIndex(), null);
     }
 
-    /** Lets go of the directory. */
+    /** Releases the directory's lock. */
     @Override
     public void close() throws IOException {
         lock.close();

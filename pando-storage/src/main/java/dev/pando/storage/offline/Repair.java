@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was mended in a data directory, or would be.
+ * The changes that crash recovery made to a data directory, or would make.
  *
- * @param cuts writes that a crash had left half done, as far as can be told, and that are cut off
- * @param deletes files that were complete once, and are not needed any more
- * @param lastIndex the last entry afterwards
- * @param commitIndex up to here entries are known to have been committed
- * @param copy where everything is as it was before; null if nothing was changed
+ * @param cuts writes that appear to have been torn by a crash, and are discarded
+ * @param deletes files that were once complete and are no longer needed
+ * @param lastIndex the last log index after recovery
+ * @param commitIndex the highest index known to be committed
+ * @param copy the copy of the directory taken beforehand; null if nothing was changed
  */
 public record Repair(
         List<Finding> cuts,
@@ -25,7 +25,7 @@ public record Repair(
         deletes = List.copyOf(deletes);
     }
 
-    /** Whether there was anything to do. */
+    /** Returns whether recovery had anything to do. */
     public boolean isNeeded() {
         return !cuts.isEmpty() || !deletes.isEmpty();
     }

@@ -13,20 +13,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Another disk, which is read and never written: whatever is changed here stays in memory. So a member's storage can be started for
- * trial, by the very code that starts it, and what that would change is known without having been done.
+ * A copy-on-write overlay that reads from another disk and keeps all changes in memory. It lets the real start-up code
+ * run as a dry run, to find out what a start would change.
  */
 final class ScratchDisk implements Disk {
     private final Disk disk;
 
-    /** What was opened, made or deleted here; empty for what is gone. Guarded by this. */
+    /** The files opened, created or deleted through this overlay; an empty value marks a deletion. Guarded by this. */
     private final Map<Path, Optional<ScratchFile>> files = new TreeMap<>();
 
     ScratchDisk(Disk disk) {
         this.disk = disk;
     }
 
-    /** Files that are there and would not be any more. */
+    /** Returns the existing files that would be deleted. */
     synchronized List<Path> deleted() throws IOException {
         List<Path> deleted = new ArrayList<>();
         for (Map.Entry<Path, Optional<ScratchFile>> entry : files.entrySet()) {
@@ -37,7 +37,7 @@ final class ScratchDisk implements Disk {
         return deleted;
     }
 
-    /** Files that would have other bytes, or be new. */
+    /** Returns the files that would be modified or created. */
     synchronized List<Path> written() {
         List<Path> written = new ArrayList<>();
         files.forEach((path, file) -> {
@@ -50,7 +50,7 @@ final class ScratchDisk implements Disk {
 
     @Override
     public void createDirectories(Path directory) {
-        // a folder is there as soon as a file is
+        // directories are implied by the files in them
     }
 
     @Override
@@ -109,10 +109,10 @@ final class ScratchDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) {
-        // nothing of it outlives the process
+        // changes are only kept in memory
     }
 
-    /** Whoever tries something has locked the directory itself already. */
+    /** Does nothing: the caller has already locked the real directory. */
     @Override
     public Lock lock(Path file) {
         return () -> {};

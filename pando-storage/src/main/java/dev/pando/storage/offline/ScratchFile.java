@@ -7,20 +7,20 @@ import java.util.Arrays;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A file that is changed in memory alone: blocks that were written, in front of those of the file itself. */
+/** A copy-on-write file: written blocks are kept in memory and hide those of the underlying file. */
 final class ScratchFile {
     private static final int BLOCK_BYTES = Disk.BLOCK_BYTES;
 
-    /** Where the rest of it is; null for a file that was made here. */
+    /** The underlying file; null for a file created in the overlay. */
     private final @Nullable OnDisk original;
 
     private final TreeMap<Long, byte[]> blocks = new TreeMap<>(); // guarded by this
     private long size; // guarded by this
 
-    /** Bytes from here on are not the original's, which may be longer: it was cut since. */
+    /** The length of the underlying file that is still visible. Truncation lowers it. */
     private long originalBytes; // guarded by this
 
-    /** Opens the file itself, each time that something of it is needed. */
+    /** Opens the underlying file each time it is needed. */
     interface OnDisk {
         Disk.File open() throws IOException;
     }
@@ -35,12 +35,12 @@ final class ScratchFile {
         originalBytes = size;
     }
 
-    /** Whether anything was written here. */
+    /** Returns whether the file was modified or created in the overlay. */
     synchronized boolean isChanged() {
         return !blocks.isEmpty() || original == null || size != originalBytes;
     }
 
-    /** As a caller sees it. */
+    /** Opens a handle to this file. */
     Disk.File opened() throws IOException {
         return new Opened(original == null ? null : original.open());
     }
@@ -65,7 +65,7 @@ final class ScratchFile {
         return total;
     }
 
-    /** Zeros where the original has nothing. */
+    /** Reads from the underlying file, padding with zeros beyond its end. */
     private void readOriginal(Disk.@Nullable File file, ByteBuffer target, long at, int length) throws IOException {
         int there = file == null ? 0 : (int) Math.max(0, Math.min(length, originalBytes - at));
         if (file != null && there > 0) {
@@ -108,7 +108,7 @@ final class ScratchFile {
         return size;
     }
 
-    /** One opening of it. */
+    /** An open handle to the file. */
     private final class Opened implements Disk.File {
         private final Disk.@Nullable File file;
 
@@ -128,7 +128,7 @@ final class ScratchFile {
 
         @Override
         public void sync() {
-            // nothing of it outlives the process
+            // changes are only kept in memory
         }
 
         @Override

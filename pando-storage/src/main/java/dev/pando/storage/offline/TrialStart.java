@@ -10,18 +10,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What would come of it if the member were started now.
+ * The result of a dry run of a member's start-up.
  *
- * @param refusal why it would not start, and what to do then; null if it would
- * @param lastIndex the last entry that it would go on after; 0 if it would not start, or has none
- * @param commitIndex up to here that start would know entries to be committed
- * @param deletes files that it would delete
- * @param writes files that it would write to, or make
+ * @param refusal why the member would fail to start, and what to do; null if it would start
+ * @param lastIndex the last log index after recovery; 0 if the member would not start or its log is empty
+ * @param commitIndex the highest index that the member would know to be committed
+ * @param deletes the files that the start would delete
+ * @param writes the files that the start would modify or create
  */
 public record TrialStart(
         @Nullable String refusal, long lastIndex, long commitIndex, List<Path> deletes, List<Path> writes) {
 
-    /** Small files are enough for what is never used. */
+    /** Segments created in a dry run are never used, so they can be small. */
     private static final int SEGMENT_BYTES = 64 << 10;
 
     public TrialStart {
@@ -29,7 +29,10 @@ public record TrialStart(
         writes = List.copyOf(writes);
     }
 
-    /** Starts the storage, and all groups in it, with the code that starts it always, where no change gets to the disk. */
+    /**
+     * Opens the storage and all its groups with the normal start-up code, on an overlay that keeps changes off the
+     * disk.
+     */
     static TrialStart of(Disk disk, Path path, List<Long> groups) throws IOException {
         ScratchDisk scratch = new ScratchDisk(disk);
         LogOptions options = LogOptions.defaults().withSegmentBytes(SEGMENT_BYTES);
@@ -47,7 +50,7 @@ public record TrialStart(
         return new TrialStart(null, lastIndex, commitIndex, scratch.deleted(), scratch.written());
     }
 
-    /** Whether the member would start. */
+    /** Returns whether the member would start. */
     public boolean succeeds() {
         return refusal == null;
     }

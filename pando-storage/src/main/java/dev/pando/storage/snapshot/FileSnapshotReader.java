@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot that is read; its file stays until this is closed. For one thread. */
+/** Reads one snapshot file, which is not deleted until this reader is closed. Not thread-safe. */
 final class FileSnapshotReader implements SnapshotStore.Reader {
     private final SnapshotStore.Snapshot snapshot;
     private final Path path;
@@ -20,7 +20,7 @@ final class FileSnapshotReader implements SnapshotStore.Reader {
     private final Runnable onDamaged;
     private final Runnable onClosed;
 
-    /** What is left of the chunk that was read last; null at the end. */
+    /** The unread part of the current chunk; null at the end of the snapshot. */
     private @Nullable ByteBuffer content = ByteBuffer.allocate(0);
 
     private boolean done;
@@ -60,12 +60,12 @@ final class FileSnapshotReader implements SnapshotStore.Reader {
         return length;
     }
 
-    /** Reads something. */
+    /** A read operation. */
     private interface Reading {
         @Nullable ByteBuffer read() throws IOException;
     }
 
-    /** What can't be read is damaged, and another snapshot has to take the place of this one. */
+    /** Runs a read. Any failure marks the snapshot as corrupt, so that it gets replaced. */
     private @Nullable ByteBuffer checked(Reading reading) throws IOException {
         try {
             return reading.read();
@@ -74,21 +74,21 @@ final class FileSnapshotReader implements SnapshotStore.Reader {
             throw e;
         } catch (IOException e) {
             onDamaged.run();
-            throw new CorruptLogException(path, 0, 0, "the disk can't read what is there: " + e + ".");
+            throw new CorruptLogException(path, 0, 0, "the disk returned a read error: " + e + ".");
         }
     }
 
     @Override
     public ByteBuffer piece(long position, int maxBytes) throws IOException {
         if (position < 0 || position > snapshot.fileBytes() || maxBytes < 0) {
-            throw new IllegalArgumentException("There is no piece of " + maxBytes + " bytes at " + position
-                    + " of a file of " + snapshot.fileBytes() + ".");
+            throw new IllegalArgumentException("Cannot read " + maxBytes + " bytes at offset " + position
+                    + " of a snapshot file of " + snapshot.fileBytes() + " bytes.");
         }
         ByteBuffer piece = ByteBuffer.allocate((int) Math.min(maxBytes, snapshot.fileBytes() - position));
         checked(() -> {
             file.read(piece, position);
             if (piece.hasRemaining()) {
-                throw new CorruptLogException(path, file.size(), 0, "the file was cut off.");
+                throw new CorruptLogException(path, file.size(), 0, "the file is truncated.");
             }
             return null;
         });

@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group's snapshots under {@code snapshots/}. See {@code docs/storage-format.md}.
+ * Stores a group's snapshots as files under {@code snapshots/}. See {@code docs/reference/storage-format.md}.
  *
- * <p>Beyond {@link SnapshotStore}: what the log needs of it, which it calls from its opening and its log writer.
+ * <p>In addition to {@link SnapshotStore}, it has methods that the log calls while opening and from the log writer.
  */
 public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
-    /** The number of the format that snapshots are written in. */
+    /** The format version in which snapshots are written. */
     public static final int FORMAT = SnapshotHeader.FORMAT;
 
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
@@ -47,7 +47,9 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     private final LogOptions options;
     private final AtomicLong created = new AtomicLong();
 
-    /** Held while names in the folder change. Taken before the monitors of this and of {@link IncomingSnapshot}. */
+    /**
+     * Held while files are created, renamed or deleted. Taken before the monitors of this and {@link IncomingSnapshot}.
+     */
     private final Object naming = new Object();
 
     private @Nullable IncomingSnapshot incoming; // guarded by naming
@@ -56,12 +58,12 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     private @Nullable Snapshot current; // guarded by this
 
-    /** The last that was found damaged when it was read. */
+    /** The snapshot that a reader most recently found corrupt. */
     private @Nullable Snapshot distrusted; // guarded by this
 
     private final Map<Path, Integer> readers = new HashMap<>(); // guarded by this
 
-    /** A newer one than the current that was found damaged; null if there was none. */
+    /** A corrupt snapshot, newer than the current one, that was found when the store was opened; null if none. */
     private final @Nullable Damaged damaged;
 
     private record Damaged(long index, CorruptLogException cause) {}
@@ -81,16 +83,16 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         this.damaged = damaged;
     }
 
-    /** Whether a group has snapshots, sound or not. */
+    /** Returns whether a group has any snapshot files, intact or not. */
     public static boolean areIn(Disk disk, Path groupFolder) throws IOException {
         return !named(disk, SnapshotNames.folder(groupFolder)).isEmpty();
     }
 
     /**
-     * Finds out what there is. Changes nothing: {@link #start} has to be called before anything is asked to change.
+     * Finds the existing snapshots without changing anything. Call {@link #start} before any operation that writes.
      *
-     * @param groupFolder of the group
-     * @throws StorageException if the newest is another group's, of a newer format, or in another's place
+     * @param groupFolder the group's directory
+     * @throws StorageException if the newest snapshot belongs to another group, has a newer format, or is misnamed
      */
     public static FileSnapshotStore find(Disk disk, Path groupFolder, long group, LogOptions options)
             throws IOException {
@@ -110,7 +112,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         return new FileSnapshotStore(disk, folder, group, options, null, damaged);
     }
 
-    /** Oldest first: names are sorted. */
+    /** Lists the snapshot files, oldest first, since names sort by index. */
     private static List<SnapshotNames.Named> named(Disk disk, Path folder) throws IOException {
         List<SnapshotNames.Named> found = new ArrayList<>();
         for (String name : disk.list(folder)) {
@@ -124,7 +126,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     private static Snapshot read(Disk disk, Path path, long group, SnapshotNames.Named name) throws IOException {
         if (name.isSetAside()) {
-            throw new CorruptLogException(path, 0, 0, "it was found so while the member ran.");
+            throw new CorruptLogException(path, 0, 0, "the snapshot was marked as corrupt while the member was running.");
         }
         try (Disk.File file = disk.open(path)) {
             return read(file, path, group, name);
@@ -141,29 +143,30 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         } catch (StorageException e) {
             throw e;
         } catch (IOException e) {
-            throw new CorruptLogException(path, 0, 0, "the disk can't read what is there: " + e + ".");
+            throw new CorruptLogException(path, 0, 0, "the disk returned a read error: " + e + ".");
         }
     }
 
     static void checkName(SnapshotPoint point, Path path, SnapshotNames.Named name) throws StorageException {
         if (point.index() != name.index() || point.term() != name.term()) {
             throw new StorageException(
-                    "%s was written as the snapshot of entry %d, term %d: the file was renamed or put in the wrong place."
+                    ("%s contains the snapshot of entry %d, term %d, which does not match its name: the"
+                            + " file was renamed or misplaced.")
                             .formatted(path, point.index(), point.term()));
         }
     }
 
-    // ---- for the log ----
+    // ---- called by the log ----
 
-    /** What the current one stands for; {@link SnapshotPoint#NONE} if there is none. */
+    /** Returns the position that the current snapshot covers; {@link SnapshotPoint#NONE} if there is no snapshot. */
     public synchronized SnapshotPoint point() {
         return current == null ? SnapshotPoint.NONE : current.point();
     }
 
     /**
-     * Whether the log may lack its entries up to an index.
+     * Returns whether a snapshot covers an index, so that the log need not hold the entries up to it.
      *
-     * @throws CorruptLogException if it might, had a snapshot not been damaged
+     * @throws CorruptLogException if only a corrupt snapshot covers the index
      */
     public boolean covers(long index) throws CorruptLogException {
         if (index <= point().index()) {
@@ -175,13 +178,13 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         return false;
     }
 
-    /** Deletes what a crash or an earlier snapshot has left, when all of the group's storage is known to be sound. */
+    /** Deletes obsolete snapshots and leftovers of a crash. Call once all of the group's storage has been validated. */
     public void start() throws IOException {
         List<String> names = disk.list(folder);
         if (names.isEmpty()) {
             return;
         }
-        disk.syncDirectory(folder); // whoever named the snapshot may have ended before it did so
+        disk.syncDirectory(folder); // the process that renamed the snapshot may have died before this fsync
         long index = point().index();
         Path state = folder.resolve(SnapshotNames.INCOMING_STATE);
         boolean incomingIsOfUse = names.contains(SnapshotNames.INCOMING)
@@ -197,24 +200,27 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         }
     }
 
-    /** @throws IllegalArgumentException if no snapshot of this point was received and completed, or it isn't newer */
+    /**
+     * @throws IllegalArgumentException if no snapshot at this point was completely received, or it is not newer than
+     *     the current one
+     */
     public void checkMayInstall(SnapshotPoint point) {
         synchronized (naming) {
             if (incoming == null
                     || !incoming.isComplete()
                     || !incoming.isUsable()
                     || !incoming.snapshot().point().equals(point)) {
-                throw new IllegalArgumentException("No snapshot of entry " + point.index()
-                        + " was received as a whole, so the log can't begin there.");
+                throw new IllegalArgumentException("Cannot install the snapshot of entry " + point.index()
+                        + ": it has not been received completely.");
             }
             if (point.index() <= point().index()) {
-                throw new IllegalArgumentException("The log can't begin anew after entry " + point.index()
-                        + ", which the current snapshot, of entry " + point().index() + ", covers.");
+                throw new IllegalArgumentException("Cannot install the snapshot of entry " + point.index()
+                        + ": the current snapshot, of entry " + point().index() + ", already covers that entry.");
             }
         }
     }
 
-    /** Makes the snapshot that was received and completed the current one, durably. */
+    /** Durably makes the completely received snapshot the current one. */
     public void install(SnapshotPoint point) throws IOException {
         synchronized (naming) {
             checkMayInstall(point);
@@ -227,7 +233,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         }
     }
 
-    // ---- for everybody ----
+    // ---- SnapshotStore ----
 
     @Override
     public synchronized @Nullable Snapshot current() {
@@ -269,15 +275,15 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
                 return;
             }
             while (reader.read(piece.clear()) >= 0) {
-                // each piece is checked as it is read
+                // reading verifies each chunk
             }
             writeAgain(reader);
         } catch (CorruptLogException e) {
-            LOG.debug("It is still damaged.", e); // as whoever read it has noted
+            LOG.debug("The snapshot is still corrupt.", e); // the reader has already marked it as corrupt
         }
     }
 
-    /** It can be read after all. That may come from the system's cache, and the disk have something else. */
+    /** Rewrites a snapshot that turned out to be readable, since the good data may exist only in the page cache. */
     private void writeAgain(Reader reader) throws IOException {
         Snapshot snapshot = reader.snapshot();
         try (Transfer copy = replace(snapshot)) {
@@ -288,7 +294,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         } catch (StorageFullException e) {
             options.notices()
                     .info(
-                            "Snapshot {} could not be written once more: {}",
+                            "Could not rewrite the snapshot of entry {}: {}",
                             snapshot.point().index(),
                             e.getMessage());
             trust(snapshot);
@@ -319,16 +325,16 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             disk.syncDirectory(folder);
             if (!pathOf(former).equals(pathOf(snapshot))) {
                 disk.delete(pathOf(former));
-                disk.syncDirectory(folder); // else the next start would take it for the current one
+                disk.syncDirectory(folder); // or the next start would treat the old file as the current snapshot
             }
             become(snapshot);
         }
     }
 
-    /** One that was not finished. */
+    /** Deletes an unfinished snapshot file. */
     private void delete(Path unfinished) throws IOException {
         synchronized (naming) {
-            if (!closed) { // else the next start does it, and it may have begun
+            if (!closed) { // otherwise leave it to the next start, which may already be running
                 disk.delete(unfinished);
             }
         }
@@ -345,7 +351,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     @Override
     public Writer create(SnapshotPoint point) throws IOException {
         if (point.index() < 1 || point.term() < 1) {
-            throw new IllegalArgumentException("A snapshot covers at least one entry: " + point);
+            throw new IllegalArgumentException("A snapshot must cover at least one entry: " + point);
         }
         synchronized (naming) {
             checkOpen();
@@ -367,7 +373,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         }
     }
 
-    /** There is none before the first snapshot. */
+    /** Creates the directory, which does not exist before the first snapshot. */
     private void makeFolder() throws IOException {
         try {
             disk.createDirectories(folder);
@@ -386,24 +392,24 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         }
     }
 
-    /** It is durable under its name. Needs {@link #naming}. */
+    /** Makes a snapshot current once it is durable under its final name. The caller holds {@link #naming}. */
     private void become(Snapshot snapshot) {
         synchronized (this) {
             current = snapshot;
-            distrusted = null; // it may be the very same as the damaged one
+            distrusted = null; // the new snapshot may be equal to the corrupt one
         }
         try {
             dropStale();
-        } catch (IOException e) { // no harm: the next start does it
+        } catch (IOException e) { // harmless: the next start deletes them
             options.notices()
                     .info(
-                            "Could not delete what snapshot {} has taken the place of: {}.",
+                            "Could not delete the files made obsolete by the snapshot of entry {}: {}.",
                             snapshot.point().index(),
                             e.toString());
         }
     }
 
-    /** Needs {@link #naming}. */
+    /** Deletes obsolete files that no reader has open. The caller holds {@link #naming}. */
     private void dropStale() throws IOException {
         long index = point().index();
         IncomingSnapshot received = incoming;
@@ -432,12 +438,12 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         return open(disk::open);
     }
 
-    /** As {@link #open}, for whoever only wants to see whether it is still right. */
+    /** Like {@link #open}, but for verification: bypasses the page cache where possible. */
     public @Nullable Reader openToCheck() throws IOException {
         return open(disk::openToCheck);
     }
 
-    /** How a file is opened. */
+    /** A way to open a file. */
     private interface Opening {
         Disk.File open(Path path) throws IOException;
     }
@@ -455,7 +461,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         }
         boolean opened = false;
         try {
-            Disk.File file = opening.open(path); // if that fails it need not be the file's fault
+            Disk.File file = opening.open(path); // a failure to open does not imply that the file is corrupt
             try {
                 Reader reader = open(snapshot, path, file);
                 opened = true;
@@ -479,7 +485,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         try {
             SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
             if (found.header().id() != snapshot.id() || file.size() != snapshot.fileBytes()) {
-                throw new CorruptLogException(path, 0, 0, "it is not the snapshot that was there.");
+                throw new CorruptLogException(path, 0, 0, "the ID or size of the snapshot file changed unexpectedly.");
             }
             return new FileSnapshotReader(snapshot, path, file, found, () -> distrust(snapshot), () -> release(path));
         } catch (StorageException e) {
@@ -487,7 +493,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             throw e;
         } catch (IOException e) {
             distrust(snapshot);
-            throw new CorruptLogException(path, 0, 0, "the disk can't read it: " + e + ".");
+            throw new CorruptLogException(path, 0, 0, "the disk returned a read error: " + e + ".");
         }
     }
 
@@ -496,7 +502,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
                 folder, snapshot.point().index(), snapshot.point().term());
     }
 
-    /** Nobody may delete it before all who read it have come here. */
+    /** Unregisters a reader. A file may be deleted only after all its readers have released it. */
     private void release(Path path) {
         synchronized (this) {
             readers.computeIfPresent(path, (key, count) -> count == 1 ? null : count - 1);
@@ -535,7 +541,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         }
     }
 
-    /** Nothing is made, named or deleted any more. Whoever reads goes on. */
+    /** Stops all creating, renaming and deleting of files. Open readers keep working. */
     @Override
     public void close() throws IOException {
         synchronized (naming) {
@@ -573,17 +579,17 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
         private void checkUsable() throws IOException {
             if (failure != null) {
-                throw new StorageException("The snapshot has failed before: " + failure.getMessage(), failure);
+                throw new StorageException("An earlier write of this snapshot failed: " + failure.getMessage(), failure);
             }
             if (done) {
-                throw new StorageException("The snapshot was finished or closed.");
+                throw new StorageException("The snapshot writer is already finished or closed.");
             }
         }
 
         private IOException fail(IOException cause, long bytes) {
             failure = cause instanceof DiskFullException
                     ? new StorageFullException(folder, bytes, cause)
-                    : new StorageException(path + " can't be written any more: " + cause + ".", cause);
+                    : new StorageException("Writing " + path + " failed: " + cause + ".", cause);
             return failure;
         }
 
@@ -629,7 +635,9 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         }
     }
 
-    /** One that was taken the place of refuses: two must not write to one file. */
+    /**
+     * A handle to the incoming snapshot. A superseded handle rejects calls, so that two never write to the same file.
+     */
     private final class OpenTransfer implements Transfer {
         private final IncomingSnapshot received;
 
@@ -640,7 +648,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         private void checkIsTheOne() throws StorageException {
             synchronized (naming) {
                 if (transfer != this) {
-                    throw new StorageException("The transfer was closed, or another has taken its place.");
+                    throw new StorageException("The snapshot transfer was closed or replaced by a newer transfer.");
                 }
             }
         }

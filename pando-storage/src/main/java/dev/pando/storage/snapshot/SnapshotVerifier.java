@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A group's snapshots, each read to its end, for whoever looks after a member that does not run. Changes nothing. */
+/** Verifies all snapshot files of a stopped member's group by reading each to its end. Changes nothing on disk. */
 public final class SnapshotVerifier {
     private final Disk disk;
     private final Path folder;
@@ -27,7 +27,7 @@ public final class SnapshotVerifier {
         this.group = group;
     }
 
-    /** Reads all of them. */
+    /** Verifies every file in the snapshot directory. */
     public static SnapshotVerifier of(Disk disk, Path groupFolder, long group) throws IOException {
         SnapshotVerifier survey = new SnapshotVerifier(disk, SnapshotNames.folder(groupFolder), group);
         for (String name : disk.list(survey.folder)) {
@@ -47,10 +47,10 @@ public final class SnapshotVerifier {
                 files.add(incoming(file, path));
             } else if (!name.equals(SnapshotNames.INCOMING)) {
                 String what = SnapshotNames.isUnfinished(name)
-                        ? "it was never finished; the next start deletes it."
-                        : "it is none of Pando's files.";
+                        ? "the snapshot was never finished; the next start deletes it."
+                        : "this file does not belong to Pando.";
                 files.add(new SurveyedFile(
-                        path, file.size(), "nothing that is needed", List.of(Finding.note(path, 0, 0, what))));
+                        path, file.size(), "unused data", List.of(Finding.note(path, 0, 0, what))));
             }
         }
     }
@@ -61,7 +61,7 @@ public final class SnapshotVerifier {
             FileSnapshotStore.checkName(found.header().point(), path, name);
             try (SnapshotInput input = new SnapshotInput(file, path, found, file.size())) {
                 while (input.next() != null) {
-                    // each chunk is checked as it is read
+                    // reading verifies each chunk
                 }
             }
             if (name.isSetAside()) {
@@ -70,8 +70,8 @@ public final class SnapshotVerifier {
                         path,
                         0,
                         0,
-                        "it was found damaged, and is whole now: renamed to " + former.getFileName()
-                                + " it is used again."));
+                        "the snapshot was marked as corrupt but is now intact; rename it to " + former.getFileName()
+                                + " to use it again."));
             }
             coveredUpTo = Math.max(coveredUpTo, name.index());
             return List.of();
@@ -84,21 +84,22 @@ public final class SnapshotVerifier {
         try {
             long index = TransferCheckpoint.indexIn(disk, path, group);
             String what = index == 0
-                    ? "it is damaged; the next start drops what has come of the snapshot, which is fetched once more."
-                    : "its transfer was broken off, and goes on when the member runs.";
-            String holds = index == 0 ? "a snapshot in part" : "a part of the snapshot of entries 1 to " + index;
+                    ? "the transfer checkpoint is corrupt; the next start discards the partial snapshot,"
+                            + " which is then fetched again."
+                    : "the snapshot transfer was interrupted; it resumes when the member runs.";
+            String holds = index == 0 ? "a partial snapshot" : "a partial snapshot of entries 1 to " + index;
             return new SurveyedFile(path, file.size(), holds, List.of(Finding.note(path, 0, 0, what)));
         } catch (StorageException e) {
-            return new SurveyedFile(path, file.size(), "a snapshot in part", List.of(Finding.of(e, path)));
+            return new SurveyedFile(path, file.size(), "a partial snapshot", List.of(Finding.of(e, path)));
         }
     }
 
-    /** The snapshots, and what else is in their folder. */
+    /** Returns the result for each file in the snapshot directory. */
     public List<SurveyedFile> files() {
         return List.copyOf(files);
     }
 
-    /** The index of the newest that is sound; 0 if there is none. */
+    /** Returns the index of the newest intact snapshot; 0 if there is none. */
     public long coveredUpTo() {
         return coveredUpTo;
     }

@@ -1,8 +1,8 @@
 /**
- * Snapshots on disk: one file each, and one that comes from another member.
+ * Stores snapshots on disk, one file each, and receives snapshots from other members.
  *
- * <p>{@code docs/storage-format.md} describes every byte and says why. {@link dev.pando.storage.snapshot.SnapshotFiles} is
- * the only way in.
+ * <p>{@code docs/reference/storage-format.md} describes the format. The entry point is
+ * {@link dev.pando.storage.snapshot.FileSnapshotStore}.
  */
 @NullMarked
 package dev.pando.storage.snapshot;

@@ -30,11 +30,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Opens a group's storage: reads and checks all of it, and only then changes anything. A crash at any point leaves what
- * can be opened again.
+ * Opens a group's storage. Validates everything before changing anything. After a crash at any point, the storage can
+ * be opened again.
  */
 final class LogOpener {
-    /** So many indexes that had to be made anew are kept until they may be written. */
+    /**
+     * The maximum number of rebuilt segment indexes held in memory until validation is done and they can be written.
+     */
     private static final int MAX_REBUILT = 256;
 
     private final Disk disk;
@@ -44,7 +46,7 @@ final class LogOpener {
     private final long group;
     private final LogOptions options;
 
-    /** @param directory of the group */
+    /** @param directory the group's directory */
     LogOpener(Disk disk, Path directory, long group, LogOptions options) {
         this.disk = disk;
         this.directory = directory;
@@ -54,13 +56,13 @@ final class LogOpener {
         this.options = options;
     }
 
-    /** Whether the newest segment was made just now, and so filled. */
+    /** Whether the newest segment was created by this opener, and so is known to be preallocated. */
     private boolean isNewestFilled;
 
-    /** The parts of a store that is open. */
+    /** The components of an open store. */
     record Opened(VoteFile vote, BatchWriter writer, FileSnapshotStore snapshots, WriteCounts counts) {}
 
-    /** As {@link SegmentedLog#open} says. */
+    /** See {@link SegmentedLog#open}. */
     Opened open(boolean mustExist) throws IOException {
         boolean hasVote = disk.exists(votePath);
         List<Long> sequences = SegmentNames.sequences(disk.list(log));
@@ -70,7 +72,7 @@ final class LogOpener {
             disk.createDirectories(log);
             VoteFile.create(disk, directory, group).close();
         }
-        disk.syncDirectory(directory); // whoever made the file may have ended before it did so
+        disk.syncDirectory(directory); // the process that created the file may have died before this fsync
         VoteFile vote = VoteFile.open(disk, votePath, group, options.notices());
         try {
             if (sequences.isEmpty()) {
@@ -88,7 +90,7 @@ final class LogOpener {
         Map<SealedSegment, SegmentIndex> rebuilt = new LinkedHashMap<>();
         LogRecovery.Found found =
                 LogRecovery.read(disk, log, group, sequences, vote.log(), snapshots, (segment, index) -> {
-                    if (rebuilt.size() < MAX_REBUILT) { // others are made once more when they are read
+                    if (rebuilt.size() < MAX_REBUILT) { // the rest are rebuilt again when first read
                         rebuilt.put(segment, index);
                     }
                 });
@@ -105,7 +107,7 @@ final class LogOpener {
             checkMayRestart(found, snapshots.point());
         }
 
-        // From here on the directory is known to be sound, and may be changed.
+        // The directory has been validated, so from here on it may be changed.
         disk.syncDirectory(log);
         snapshots.start();
         if (restarts) {
@@ -116,12 +118,12 @@ final class LogOpener {
         return start(vote, found, snapshots);
     }
 
-    /** The log begins anew after the snapshot, as it was about to when a crash came; then it is opened once more. */
+    /** Completes a reset of the log to a snapshot that a crash interrupted, then opens the log again. */
     private Opened restart(VoteFile vote, LogRecovery.Found found, SnapshotPoint point) throws IOException {
         options.notices()
                 .warn(
-                        "{}: the log ends with entry {} and does not go on from the snapshot of entry {}, term {}; it begins anew"
-                                + " after that.",
+                        "{}: the log ends at entry {} and does not contain the last entry of the"
+                                + " snapshot (entry {}, term {}). Resetting the log to start after the snapshot.",
                         log,
                         found.end().index(),
                         point.index(),
@@ -133,7 +135,7 @@ final class LogOpener {
         return open(SegmentNames.sequences(disk.list(log)), vote);
     }
 
-    /** A log that knows more to be committed than the snapshot covers can't be without the snapshot's entry. */
+    /** Rejects a reset if the log is committed up to the snapshot's index, since it must then contain that entry. */
     private static void checkMayRestart(LogRecovery.Found found, SnapshotPoint point) throws CorruptLogException {
         long committed = found.tail().scan().commitIndex();
         if (point.index() <= committed) {
@@ -141,18 +143,18 @@ final class LogOpener {
                     found.activePath(),
                     0,
                     point.index(),
-                    "the log is committed up to entry " + committed + ", and entry " + point.index()
-                            + " is another one than in the snapshot of term " + point.term() + ".");
+                    "the log is committed up to entry " + committed + ", but its entry " + point.index()
+                            + " conflicts with the snapshot, where that entry has term " + point.term() + ".");
         }
     }
 
     private void createFirst(VoteFile vote, boolean mustExist) throws IOException {
         if (vote.log().sequence() > 0 || FileSnapshotStore.areIn(disk, directory)) {
             throw CorruptLogException.missing(
-                    log, "the log's files are missing, although this member has been at work.");
+                    log, "the log's files are missing, although this member has run before.");
         }
         if (mustExist) {
-            throw missing(log, "the log's files are not there");
+            throw missing(log, "the log's files were not found");
         }
         disk.createDirectories(log);
         deleteAll(disk.list(log).stream().filter(SegmentNames::isUnfinished).toList());
@@ -197,21 +199,22 @@ final class LogOpener {
 
     private void checkHasVote(boolean hasVote, boolean hasOther, boolean mustExist) throws StorageException {
         if (!hasVote && hasOther) {
-            throw new LostVoteException(votePath, "the file with term and vote is missing.");
+            throw new LostVoteException(votePath, "the vote file, which holds the term and vote, is missing.");
         }
         if (!hasVote && mustExist) {
-            throw missing(votePath, "the file with term and vote is not there");
+            throw missing(votePath, "the vote file, which holds the term and vote, was not found");
         }
     }
 
     private static StorageException missing(Path path, String what) {
         return new StorageException(
-                path + " is missing: " + what + ", although this member has been at work. It may not"
-                        + " go on under its old identity without them. Mount or restore the directory as it was; or remove the"
-                        + " member from the cluster, and let it join again with an empty directory.");
+                path + " is missing: " + what
+                        + ", although this member has run before. The member cannot safely keep its identity"
+                        + " without this data. Either mount or restore the data directory, or remove the member"
+                        + " from the cluster and let it join again with an empty directory.");
     }
 
-    /** Files that a crash left half made, and those of segments that were cut away. */
+    /** Returns the files that a crash left unfinished, and those of segments that are no longer part of the log. */
     private static List<String> leftovers(List<String> names, LogRecovery.Found found) {
         Set<String> live = found.sealed().stream()
                 .flatMap(segment -> Stream.of(segment.path(), segment.sidecar()))

@@ -29,14 +29,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's log in append-only segments under {@code log/}, its term and vote in {@code vote}. See
- * {@code docs/storage-format.md}.
+ * A {@link LogStore} that keeps the log in append-only segments under {@code log/}, and the term and vote in the file
+ * {@code vote}. See {@code docs/reference/storage-format.md}.
  *
- * <p>Fails for good at the first failed write or sync: what is on disk is not known then, and every later call says
- * what happened.
+ * <p>The first failed write or fsync makes the store permanently unusable, because the state of the disk is then
+ * unknown. Later calls throw with the original cause.
  */
 public final class SegmentedLog implements LogStore {
-    /** The number of the format that its files are written in. */
+    /** The format version in which log files are written. */
     public static final int FORMAT = SegmentHeader.FORMAT;
 
     private final VoteFile vote;
@@ -71,12 +71,12 @@ public final class SegmentedLog implements LogStore {
     }
 
     /**
-     * Opens a group's log, and makes an empty one where there is none.
+     * Opens a group's log, creating an empty one if none exists.
      *
-     * @param directory of the group
-     * @param mustExist refuse, rather than make an empty one: the member has been at work before
-     * @throws CorruptLogException if something is damaged that had been durable; nothing has been changed
-     * @throws StorageException if it is another group's, of a newer format, or missing
+     * @param directory the group's directory
+     * @param mustExist whether to fail instead of creating an empty log, because the member has run before
+     * @throws CorruptLogException if durable data is corrupt; nothing has been changed
+     * @throws StorageException if the log belongs to another group, has a newer format, or is missing
      */
     public static SegmentedLog open(Disk disk, Path directory, long group, LogOptions options, boolean mustExist)
             throws IOException {
@@ -89,7 +89,7 @@ public final class SegmentedLog implements LogStore {
             try {
                 decoded.add(new StoredLog.ConfigurationAt(entry.index(), Configuration.decode(entry.payload())));
             } catch (IllegalArgumentException e) {
-                throw new StorageException("Entry " + entry.index() + " can't be read: " + e.getMessage(), e);
+                throw new StorageException("Entry " + entry.index() + " cannot be read: " + e.getMessage(), e);
             }
         }
         return decoded;
@@ -111,7 +111,8 @@ public final class SegmentedLog implements LogStore {
         BatchPlan plan = BatchPlan.of(batch, writer.end(), vote.state().term(), writer.commitIndex(), writer::termAt);
         HardState state = plan.hardState();
         if (state != null && vote.isBehind(state)) {
-            throw new IllegalArgumentException("Term and vote must not go back: from " + vote.state() + " to " + state);
+            throw new IllegalArgumentException("The term must not decrease, nor the vote change within a term: from "
+                    + vote.state() + " to " + state);
         }
         writer.check(plan);
         try {
@@ -133,7 +134,10 @@ public final class SegmentedLog implements LogStore {
         }
     }
 
-    /** Before anything in it is acknowledged: were it lost, nothing else would say that it was there. */
+    /**
+     * Records a new segment in the vote file before any entry in it is acknowledged. Otherwise the loss of that segment
+     * could not be detected.
+     */
     private void rememberNewSegment() throws IOException {
         LogPosition durable = writer.durable();
         if (durable.sequence() != vote.log().sequence()) {
@@ -144,8 +148,9 @@ public final class SegmentedLog implements LogStore {
 
     private StorageException fail(Throwable cause) {
         StorageException first = new StorageException(
-                "The log can't be written any more: " + cause + ". What is on the disk is not known now, so it is not"
-                        + " tried again. Check the disk and start this member anew; it goes on with what it finds.",
+                "Writing the log failed: " + cause
+                        + ". The state of the disk is now unknown, so the write is not retried. Check the disk"
+                        + " and restart this member; it will recover from the data on disk.",
                 cause);
         failure = first;
         return first;
@@ -154,7 +159,7 @@ public final class SegmentedLog implements LogStore {
     private void checkUsable() throws StorageException {
         IOException first = failure;
         if (first != null) {
-            throw new StorageException("The log has failed before: " + first.getMessage(), first);
+            throw new StorageException("The log is unusable after an earlier failure: " + first.getMessage(), first);
         }
         if (closed) {
             throw new StorageException("The log is closed.");

@@ -1,8 +1,8 @@
 /**
- * The write-ahead log: one group's entries in append-only segments, its term and vote beside them.
+ * The write-ahead log: one group's entries in append-only segments, with its term and vote.
  *
- * <p>{@code docs/storage-format.md} describes every byte and says why. {@link dev.pando.storage.wal.SegmentedLog} is the
- * only way in.
+ * <p>{@code docs/reference/storage-format.md} describes the format. The entry point is
+ * {@link dev.pando.storage.wal.SegmentedLog}.
  */
 @NullMarked
 package dev.pando.storage.wal;

@@ -126,7 +126,7 @@ class DataDirectoryTest {
         put(DIRECTORY.resolve("photos.zip"), "not a log");
         assertThatThrownBy(this::open)
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("/data holds files that are not Pando's, such as 'photos.zip'");
+                .hasMessageContaining("/data contains files that do not belong to Pando, such as 'photos.zip'");
         assertThat(disk.list(DIRECTORY)).containsExactly("photos.zip");
     }
 
@@ -148,7 +148,7 @@ class DataDirectoryTest {
     void resuming_needs_a_members_data_and_makes_nothing() {
         assertThatThrownBy(() -> DataDirectory.openExisting(disk, DIRECTORY, options))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("There is no member's data in /data");
+                .hasMessageContaining("There is no member data in /data");
         assertThat(disk.files()).isEmpty();
     }
 
@@ -176,7 +176,7 @@ class DataDirectoryTest {
         put(IDENTITY, text + "crc %08x\n".formatted(crc.getValue()));
         assertThatThrownBy(this::open)
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("/data/identity is of format 2")
+                .hasMessageContaining("/data/identity has format version 2")
                 .hasMessageContaining("newer version of Pando");
     }
 
@@ -206,7 +206,7 @@ class DataDirectoryTest {
             assertThatThrownBy(() -> directory.openGroup(42))
                     .isInstanceOf(StorageException.class)
                     .hasMessageContaining(
-                            "/data/groups/000000000000002a/log is damaged at offset 0: the log's files are missing");
+                            "/data/groups/000000000000002a/log is corrupt at offset 0: the log's files are missing");
         }
         disk.delete(group.resolve("vote"));
         try (DataDirectory directory = open()) {

@@ -210,7 +210,7 @@ class OfflineDirectoryTest {
         assertThat(verification.isDamaged()).isFalse();
         assertThat(verification.findings()).singleElement().satisfies(finding -> {
             assertThat(finding.weight()).isEqualTo(Finding.Weight.NOTE);
-            assertThat(finding.what()).contains("goes on after entry 49.", "It had entries up to 50.");
+            assertThat(finding.what()).contains("continues after entry 49.", "It contained entries up to 50.");
         });
         Map<Path, ByteBuffer> before = contents(disk);
 
@@ -241,7 +241,7 @@ class OfflineDirectoryTest {
         assertThat(verify(disk).isDamaged()).isTrue();
         assertThatThrownBy(() -> OfflineDirectory.repair(disk, DIRECTORY, false))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining(NEWEST + " is damaged at offset");
+                .hasMessageContaining(NEWEST + " is corrupt at offset");
         assertThat(contents(disk)).isEqualTo(before);
     }
 
@@ -272,7 +272,7 @@ class OfflineDirectoryTest {
     void what_is_no_members_directory_is_refused() {
         assertThatThrownBy(() -> OfflineDirectory.open(new MemoryDisk(), DIRECTORY))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("no member's data in /data");
+                .hasMessageContaining("no member data in /data");
     }
 
     /** The lock that a member holds is not lost to whoever looks, in the same process either. */

@@ -130,7 +130,7 @@ class SnapshotRotTest {
         byte[] shorter = new byte[one.length - chunk];
         System.arraycopy(one, 0, shorter, 0, first + 2 * chunk);
         System.arraycopy(one, first + 3 * chunk, shorter, first + 2 * chunk, one.length - first - 3 * chunk);
-        assertThat(damageIn(holding(shorter)).what()).contains("chunk 3 stands where 2 should");
+        assertThat(damageIn(holding(shorter)).what()).contains("found chunk 3 where chunk 2 was expected");
     }
 
     @Test
@@ -142,7 +142,7 @@ class SnapshotRotTest {
         assertThatThrownBy(() ->
                         FileSnapshotStore.find(MemoryDisk.holding(Map.of(elsewhere, made.file())), GROUP, 7, OPTIONS))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("was written as the snapshot of entry 5");
+                .hasMessageContaining("contains the snapshot of entry 5");
         byte[] newer = made.file();
         ByteBuffer header = ByteBuffer.wrap(newer).putInt(8, 2);
         CRC32C crc = new CRC32C();
@@ -151,7 +151,7 @@ class SnapshotRotTest {
         header.putInt(16, (int) crc.getValue());
         assertThatThrownBy(() -> FileSnapshotStore.find(holding(newer), GROUP, 7, OPTIONS))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining(FILE + " is of format 2")
+                .hasMessageContaining(FILE + " has format version 2")
                 .hasMessageContaining("newer version of Pando");
     }
 

@@ -303,7 +303,7 @@ public abstract class SnapshotStoreContract {
             transfer.append(ByteBuffer.wrap(damaged));
             assertThatThrownBy(transfer::complete)
                     .isInstanceOf(CorruptLogException.class)
-                    .hasMessageContaining("fetched once more");
+                    .hasMessageContaining("fetched again");
         }
         SnapshotStore.Snapshot other = new SnapshotStore.Snapshot(point(20, 1), snapshot.id() + 1, file.length);
         try (SnapshotStore.Transfer transfer = store.receive(other)) {

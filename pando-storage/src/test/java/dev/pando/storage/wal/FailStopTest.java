@@ -53,7 +53,7 @@ class FailStopTest {
         disk.failSync(1);
         assertThatThrownBy(() -> write(store, append(entries(6, 6, 1, 10))))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("can't be written any more")
+                .hasMessageContaining("Writing the log failed")
                 .hasMessageContaining("Injected: the sync of");
         long operations = disk.operations();
 
@@ -97,7 +97,7 @@ class FailStopTest {
         assertThatThrownBy(() -> write(store, append(entries(1, 1, 1, 10)))).isInstanceOf(StorageException.class);
         assertThatThrownBy(() -> write(store, append(entries(1, 1, 1, 10))))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("failed before");
+                .hasMessageContaining("after an earlier failure");
     }
 
     @Test
@@ -159,7 +159,7 @@ class FailStopTest {
         for (int i = 0; i < 3; i++) {
             assertThatThrownBy(() -> store.write(batch))
                     .isInstanceOf(StorageFullException.class)
-                    .hasMessageContaining("has no room");
+                    .hasMessageContaining("there is no space for");
         }
         assertThat(disk.writes(FIRST)).isEqualTo(writes);
         assertThat(disk.writes(VOTE)).isEqualTo(voteWrites);

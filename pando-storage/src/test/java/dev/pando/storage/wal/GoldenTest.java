@@ -137,7 +137,7 @@ class GoldenTest {
         raiseFormat(disk, segment, 8, 16, SegmentHeader.BLOCK_BYTES);
         assertThatThrownBy(() -> SegmentedLog.open(disk, GROUP, LogStoreContract.GROUP, options(), true))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining(segment + " is of format 2")
+                .hasMessageContaining(segment + " has format version 2")
                 .hasMessageContaining("newer version of Pando");
     }
 
@@ -147,7 +147,7 @@ class GoldenTest {
         raiseFormat(disk, GROUP.resolve("vote"), 8, 12, SegmentHeader.BLOCK_BYTES);
         assertThatThrownBy(() -> SegmentedLog.open(disk, GROUP, LogStoreContract.GROUP, options(), true))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("vote is of format 2")
+                .hasMessageContaining("vote has format version 2")
                 .hasMessageContaining("newer version of Pando");
     }
 

@@ -337,7 +337,7 @@ class LiveRepairTest {
         }
         assertThatThrownBy(() -> Damage.open(disk))
                 .isInstanceOf(CorruptLogException.class)
-                .hasMessageContaining(aside + " is damaged");
+                .hasMessageContaining(aside + " is corrupt");
         OfflineLogRepairTest.repair(OfflineLogRepairTest.examine(disk), OfflineLogRepairTest.having(stored.entries()));
         try (LogStore store = Damage.open(disk)) {
             assertThat(LogModel.readAll(store)).isEqualTo(stored.entries());

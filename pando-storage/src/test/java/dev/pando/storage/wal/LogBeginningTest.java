@@ -134,7 +134,7 @@ class LogBeginningTest {
         files.remove(FIRST);
         for (int at : new int[] {0, 10, 20, 60}) {
             Objects.requireNonNull(files.get(snapshotPath(20, 1)))[at] ^= 1;
-            assertRefused(snapshotPath(20, 1).toString(), "damaged");
+            assertRefused(snapshotPath(20, 1).toString(), "corrupt");
             Objects.requireNonNull(files.get(snapshotPath(20, 1)))[at] ^= 1;
         }
     }
@@ -210,13 +210,13 @@ class LogBeginningTest {
         files.clear();
         files.putAll(disk.files());
         addSnapshot(20, 2);
-        assertRefused("committed up to entry 25", "entry 20 is another one than in the snapshot");
+        assertRefused("committed up to entry 25", "entry 20 conflicts with the snapshot");
     }
 
     @Test
     void s12_a_vote_that_is_behind_the_snapshot_is_refused() throws IOException {
         addSnapshot(50, 2);
-        assertRefused("vote", "newest term and vote are lost");
+        assertRefused("vote", "latest term and vote are lost");
     }
 
     @Test
@@ -244,7 +244,7 @@ class LogBeginningTest {
         files.putAll(disk.files());
         files.keySet().removeIf(path -> path.startsWith(SNAPSHOTS));
         addSnapshot(base, 2);
-        assertRefused("the log begins after an entry of term 1, which has term 2 in the snapshot");
+        assertRefused("the log starts after an entry of term 1, but that entry has term 2 in the snapshot");
     }
 
     @Test

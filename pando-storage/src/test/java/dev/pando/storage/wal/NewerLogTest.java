@@ -42,8 +42,9 @@ class NewerLogTest {
     private static final Configuration LEVEL_2 =
             Configuration.of(new Server(new MemberId(1, 2), "a:1")).atLevel(2);
     private static final String TOO_NEW =
-            "The log in /group/log has reached protocol level 2, and this member goes up to"
-                    + " level 1. Nothing was changed: start a version of Pando that knows level 2, and don't hold it back (maxProtocolLevel).";
+            "The log in /group/log has reached protocol level 2, but this member supports only up to"
+                    + " level 1. Nothing was changed. Run a version of Pando that supports level 2, and do not set"
+                    + " maxProtocolLevel below that level.";
 
     private static LogOptions knowing(int level) {
         return new LogOptions(
@@ -127,8 +128,8 @@ class NewerLogTest {
         Path segment = GROUP.resolve("log/0000000000000001.log");
         makeKindUnknown(disk, segment, 4);
         String refusal =
-                "Entry 4 of the log can't be read. The record is of kind 9, which this version does not know: a newer"
-                        + " one wrote it. Start that version of Pando, or a newer one.";
+                "Entry 4 of the log cannot be read. The record is of kind 9, which this version does not know: a newer"
+                        + " one wrote it. Run the version of Pando that wrote it, or a newer one.";
         assertUnchanged(disk, refusal, () -> open(disk, 1));
         assertUnchanged(disk, refusal, () -> OfflineLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(1)));
         assertThat(SegmentVerifier.of(disk, GROUP.resolve("log"), LogModel.GROUP, 1)

@@ -192,7 +192,7 @@ class RotTest {
         files.put(second, stored.bytes(first));
         assertThatThrownBy(() -> Damage.open(MemoryDisk.holding(files)))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("was written as segment");
+                .hasMessageContaining("contains segment");
     }
 
     @Test

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Does what another disk does, but for what whoever extends it does otherwise. */
+/** A disk that delegates to another disk. Subclasses override the calls that they want to intercept. */
 public abstract class ForwardingDisk implements Disk {
     private final Disk disk;
 
@@ -64,7 +64,7 @@ public abstract class ForwardingDisk implements Disk {
         return disk.lock(file);
     }
 
-    /** Does what another file does, likewise. */
+    /** A file that delegates to another file. */
     public abstract static class ForwardingFile implements File {
         private final File file;
 

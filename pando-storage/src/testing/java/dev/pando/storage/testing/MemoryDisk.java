@@ -24,14 +24,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory that does what real ones do, and what they do when they fail. Nothing written is durable before its
- * sync, no name before its folder's. Deterministic: the same calls with the same seeds give the same bytes.
+ * An in-memory disk that simulates the behaviour and failures of a real one. Data is durable only after its file is
+ * synced, and a name only after its directory is synced. Deterministic: the same calls and seeds produce the same
+ * bytes.
  *
- * <p>Faults are asked for by counting: "the second write from now". A process that uses the disk ends with {@link
- * #crash} or {@link #kill}; files and locks it had are then of no use any more, and the disk can be used again.
+ * <p>Faults are scheduled by count, such as "the second write from now". {@link #crash} and {@link #kill} end the
+ * simulated process: its open files and locks become invalid, and the disk can be used again.
  */
 public final class MemoryDisk implements Disk {
-    /** For what {@link #crash} does not decide: whether what fails is half done, and which bit flips. */
+    /**
+     * Makes the random choices outside {@link #crash}: whether a failing operation takes partial effect, and which bit
+     * flips.
+     */
     private final RandomGenerator random;
 
     private final Set<Path> folders = new TreeSet<>();
@@ -53,7 +57,7 @@ public final class MemoryDisk implements Disk {
     private long flipReadAt = Long.MAX_VALUE;
     private @Nullable Path failed;
 
-    /** Fails in the same way whenever it is made. */
+    /** Creates an empty disk with a fixed seed. */
     public MemoryDisk() {
         this(new SplittableRandom(0));
     }
@@ -62,15 +66,14 @@ public final class MemoryDisk implements Disk {
         this.random = random;
     }
 
-    /** What a folder's sync makes durable: a name made for a file, changed from another, or taken away. */
+    /** A file creation, rename or deletion that becomes durable when its directory is synced. */
     private record NameChange(
             Path folder,
             @Nullable Path from,
             @Nullable Path to,
             @Nullable MemoryFile file) {}
 
-    /** An empty disk. */
-    /** A disk that holds these files, durably. */
+    /** Creates a disk that durably holds the given files. */
     public static MemoryDisk holding(Map<Path, byte[]> files) {
         MemoryDisk disk = new MemoryDisk();
         files.forEach((path, bytes) -> {
@@ -82,14 +85,14 @@ public final class MemoryDisk implements Disk {
         return disk;
     }
 
-    /** All files as a process would read them now. */
+    /** Returns all files as a process would read them now. */
     public synchronized NavigableMap<Path, byte[]> files() {
         NavigableMap<Path, byte[]> files = new TreeMap<>();
         names.forEach((path, file) -> files.put(path, file.bytes()));
         return files;
     }
 
-    /** A file as a process would read it now. */
+    /** Returns a file's content as a process would read it now. */
     public synchronized byte[] bytes(Path path) throws IOException {
         return file(path).bytes();
     }
@@ -97,8 +100,8 @@ public final class MemoryDisk implements Disk {
     // ---- faults ----
 
     /**
-     * The power goes off: of what was not synced each sector is kept, lost or torn, each name kept or lost, as the seed
-     * says.
+     * Simulates a power failure. The seed decides whether each unsynced sector is kept, lost or torn, and whether each
+     * unsynced name change is kept or lost.
      */
     public synchronized void crash(long seed) {
         SplittableRandom luck = new SplittableRandom(seed);
@@ -118,7 +121,7 @@ public final class MemoryDisk implements Disk {
         endProcess();
     }
 
-    /** The process ends, and the machine goes on: nothing is lost, nothing becomes durable. */
+    /** Simulates killing the process while the host keeps running: nothing is lost, and nothing becomes durable. */
     public synchronized void kill() {
         endProcess();
     }
@@ -134,42 +137,45 @@ public final class MemoryDisk implements Disk {
         locks.clear();
     }
 
-    /** At the n-th change from now on, half done or not, everything fails until {@link #crash} or {@link #kill}. */
+    /**
+     * Fails the n-th modifying operation from now, possibly after it takes effect, and all later operations until
+     * {@link #crash} or {@link #kill}.
+     */
     public synchronized void dieAtOperation(long n) {
         dieAt = operations + n;
     }
 
-    /** Whether {@link #dieAtOperation} has struck. */
+    /** Returns whether the fault scheduled by {@link #dieAtOperation} has occurred. */
     public synchronized boolean isDead() {
         return dead;
     }
 
-    /** How many changes (of files, names, and syncs) there were. */
+    /** Returns the number of modifying operations so far: changes to files and names, and syncs. */
     public synchronized long operations() {
         return operations;
     }
 
-    /** The n-th write from now on fails; some of it may have been written. */
+    /** Fails the n-th write from now. Callers must assume that part of it may have been written. */
     public synchronized void failWrite(int n) {
         failWriteAt = writes + n;
     }
 
-    /** The n-th sync of a file or folder from now on fails, and what it should have made durable never becomes so. */
+    /** Fails the n-th file or directory sync from now. A file's unsynced data may then never become durable. */
     public synchronized void failSync(int n) {
         failSyncAt = syncs + n;
     }
 
-    /** Where the write or sync was that has failed as asked, since the process began; null if none has. */
+    /** Returns the path on which an injected write or sync failure occurred in this process; null if none has. */
     public synchronized @Nullable Path failed() {
         return failed;
     }
 
-    /** No more than this may be stored, in bytes; when it is, there is no room for another folder either. */
+    /** Limits the stored data to this many bytes. Creating a directory also fails once the limit is reached. */
     public synchronized void setCapacity(long bytes) {
         capacity = bytes;
     }
 
-    /** Bytes stored. */
+    /** Returns the number of bytes stored. */
     public synchronized long used() {
         return names.values().stream().mapToLong(MemoryFile::used).sum();
     }
@@ -179,22 +185,22 @@ public final class MemoryDisk implements Disk {
         return capacity == Long.MAX_VALUE ? capacity : Math.max(0, capacity - used());
     }
 
-    /** Flips bits of a byte where it is stored. */
+    /** Flips bits of one stored byte. */
     public synchronized void flip(Path path, long offset, int mask) throws IOException {
         file(path).flip(offset, mask);
     }
 
-    /** The block there can't be read any more, nor can a part of it be written, until it is written as a whole. */
+    /** Makes the block at an offset fail all reads and partial writes, until the whole block is overwritten. */
     public synchronized void loseBlock(Path path, long offset) throws IOException {
         file(path).loseBlock(offset);
     }
 
-    /** The n-th read of a file from now on returns a flipped bit. */
+    /** Makes the n-th file read from now return a flipped bit. */
     public synchronized void flipRead(int n) {
         flipReadAt = reads + n;
     }
 
-    /** Nothing that was asked for above, and has not come about yet, will. */
+    /** Cancels all scheduled faults that have not occurred yet, and removes the capacity limit. */
     public synchronized void recover() {
         dieAt = Long.MAX_VALUE;
         failWriteAt = Long.MAX_VALUE;
@@ -203,14 +209,14 @@ public final class MemoryDisk implements Disk {
         capacity = Long.MAX_VALUE;
     }
 
-    /** A file loses its end, where it is stored. */
+    /** Durably truncates a file. */
     public synchronized void cutFile(Path path, long size) throws IOException {
         MemoryFile file = file(path);
         file.truncate(size);
         file.sync();
     }
 
-    /** What is stored at one place of a file comes to stand at another as well. */
+    /** Simulates a misdirected write by durably copying a range of a file to another offset. */
     public synchronized void misdirect(Path path, long from, long to, int length) throws IOException {
         MemoryFile file = file(path);
         byte[] bytes = new byte[length];
@@ -219,7 +225,7 @@ public final class MemoryDisk implements Disk {
         file.sync();
     }
 
-    /** All data is gone; what uses the disk has ended. */
+    /** Erases all data and ends the simulated process. */
     public synchronized void wipe() {
         endProcess();
         names.clear();
@@ -229,22 +235,22 @@ public final class MemoryDisk implements Disk {
         capacity = Long.MAX_VALUE;
     }
 
-    /** How many reads of files there were. */
+    /** Returns the number of file reads so far. */
     public synchronized long reads() {
         return reads;
     }
 
-    /** How often a file was written to, under whatever name it had. */
+    /** Returns the number of writes to a file, including those under earlier names. */
     public synchronized int writes(Path path) throws IOException {
         return file(path).writes();
     }
 
-    /** How often a file was synced, under whatever name it had. */
+    /** Returns the number of syncs of a file, including those under earlier names. */
     public synchronized int syncs(Path path) throws IOException {
         return file(path).syncs();
     }
 
-    // ---- the disk ----
+    // ---- Disk ----
 
     @Override
     public synchronized void createDirectories(Path directory) throws IOException {
@@ -300,7 +306,7 @@ public final class MemoryDisk implements Disk {
         return new Handle(path, file(path), process);
     }
 
-    /** Takes nothing but whole blocks. */
+    /** Opens a file that rejects writes that are not block-aligned. */
     @Override
     public synchronized File openBlocks(Path path) throws IOException {
         alive(process);
@@ -312,7 +318,8 @@ public final class MemoryDisk implements Disk {
                         && source.remaining() % BLOCK_BYTES == 0
                         && position % BLOCK_BYTES == 0;
                 if (!isInBlocks) {
-                    throw new IllegalArgumentException(path + ": " + source + " at " + position + " is not whole blocks.");
+                    throw new IllegalArgumentException(path + ": the write of " + source + " at offset " + position
+                            + " is not aligned to whole blocks.");
                 }
                 super.write(source, position);
             }
@@ -340,7 +347,7 @@ public final class MemoryDisk implements Disk {
         MemoryFile file = file(from);
         change();
         if (!String.valueOf(from.getParent()).equals(String.valueOf(to.getParent()))) {
-            throw new IOException("Not in one folder: " + from + " and " + to);
+            throw new IOException("Cannot rename across directories: " + from + " to " + to);
         }
         names.remove(from);
         names.put(to, file);
@@ -411,7 +418,7 @@ public final class MemoryDisk implements Disk {
     private static Path parent(Path path) throws IOException {
         Path parent = path.getParent();
         if (parent == null) {
-            throw new IOException("Not in a folder: " + path);
+            throw new IOException("The path has no parent directory: " + path);
         }
         return parent;
     }
@@ -422,7 +429,7 @@ public final class MemoryDisk implements Disk {
         }
     }
 
-    /** Before something is changed: counts it, and dies if it is time. */
+    /** Counts a modifying operation before it runs, and fails it if the process is scheduled to die. */
     private void change() throws IOException {
         alive(process);
         if (++operations >= dieAt) {

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** A file's content twice: as the system's cache has it, and as the medium does. Guarded by its disk. */
+/**
+ * A file of a {@link MemoryDisk}. Keeps two versions of its content: the page cache's and the durable one. Guarded by
+ * the disk's monitor.
+ */
 final class MemoryFile {
     private static final int SECTOR_BYTES = 512;
 
@@ -18,13 +21,13 @@ final class MemoryFile {
     private Content durable = new Content();
     private final List<Change> pending = new ArrayList<>();
 
-    /** The numbers of blocks that nothing was ever written to: the disk has given no room for them. */
+    /** The blocks that were never written, and so use no disk space. */
     private final BitSet holes = new BitSet();
 
     private int writes;
     private int syncs;
 
-    /** The numbers of blocks that can't be read, until they are written as a whole. */
+    /** The blocks that cannot be read until they are completely overwritten. */
     private final Set<Long> unreadable = new HashSet<>();
 
     private sealed interface Change {}
@@ -57,7 +60,7 @@ final class MemoryFile {
         return length;
     }
 
-    /** How much room a write would take that there was none for yet. */
+    /** Returns the additional disk space that a write would use. */
     long growth(long position, int length) {
         long end = position + length;
         long gap = Math.max(0, position / Disk.BLOCK_BYTES - wholeBlocks(size()));
@@ -69,7 +72,7 @@ final class MemoryFile {
         return (bytes + Disk.BLOCK_BYTES - 1) / Disk.BLOCK_BYTES;
     }
 
-    /** What it takes on the disk. */
+    /** Returns the disk space that the file uses. */
     long used() {
         return size() - (long) holes.cardinality() * Disk.BLOCK_BYTES;
     }
@@ -104,12 +107,17 @@ final class MemoryFile {
         pending.clear();
     }
 
-    /** The system drops what it could not write, and calls it clean: it is still read, and never reaches the medium. */
+    /**
+     * Simulates a failed fsync: data that was not written is marked clean, so it stays readable but never becomes
+     * durable.
+     */
     void failSync(RandomGenerator random) {
         keepSome(random);
     }
 
-    /** Power is lost: the cache is gone, and the medium has of each sector written since the last sync what it likes. */
+    /**
+     * Simulates a power failure: the cache is lost, and each sector written since the last sync is kept, lost or torn.
+     */
     void crash(RandomGenerator random) {
         keepSome(random);
         cached = durable.copy();
@@ -156,13 +164,13 @@ final class MemoryFile {
         unreadable.add(offset / Disk.BLOCK_BYTES);
     }
 
-    /** What is read touches a block that can't be, or a part of one is written. */
+    /** Returns whether a byte range overlaps an unreadable block. */
     boolean isUnreadable(long from, long to) {
         return unreadable.stream()
                 .anyMatch(block -> from < (block + 1) * Disk.BLOCK_BYTES && to > block * Disk.BLOCK_BYTES);
     }
 
-    /** These bytes are about to be written. */
+    /** Makes the blocks that a write completely covers readable again. */
     void replaceBlocks(long from, long to) {
         unreadable.removeIf(block -> from <= block * Disk.BLOCK_BYTES && to >= (block + 1) * Disk.BLOCK_BYTES);
     }

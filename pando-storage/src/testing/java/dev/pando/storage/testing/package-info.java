@@ -1,4 +1,4 @@
-/** For tests of this and other modules: a disk in memory that fails as disks do, and what any log store has to keep to. */
+/** Test support for this and other modules: an in-memory disk with fault injection, and contract tests for stores. */
 @NullMarked
 package dev.pando.storage.testing;
 

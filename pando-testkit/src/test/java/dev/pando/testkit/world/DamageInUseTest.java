@@ -281,7 +281,7 @@ final class DamageInUseTest {
             cluster.runUntil(closed::isDone, 60_000, "it has stopped");
         }
         assertThat(closed).isCompletedExceptionally();
-        assertThat(closed.handle((done, cause) -> cause).join()).hasMessageContaining(".log is damaged at offset");
+        assertThat(closed.handle((done, cause) -> cause).join()).hasMessageContaining(".log is corrupt at offset");
     }
 
     /** Its next start may have to do something about it; the member itself has no use for it. */
@@ -505,7 +505,7 @@ final class DamageInUseTest {
         }
         CompletableFuture<Void> closed = SimulatedCluster.member(machine).closed();
         cluster.runUntil(closed::isDone, 60_000, "it has stopped");
-        assertThat(closed.handle((done, cause) -> cause).join()).hasMessageContaining(".snapshot is damaged at offset");
+        assertThat(closed.handle((done, cause) -> cause).join()).hasMessageContaining(".snapshot is corrupt at offset");
         machine.kill();
 
         List<String> others =

@@ -72,7 +72,7 @@ final class MemberLinesTest {
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
 
         assertThat(lines.take().get(0))
-                .contains("1 of 4 copies of term and vote")
+                .contains("1 of 4 copies of the term and vote")
                 .endsWith(". member=" + id + " group=0 term=?");
     }
 }

@@ -159,8 +159,8 @@ final class UpgradeTest {
         Map<Path, byte[]> before = third.disk().files();
         third.setHighestLevel(OLDER);
         assertThat(refusal(third))
-                .hasMessageContaining("has reached protocol level 2, and this member goes up to level 1.")
-                .hasMessageContaining("start a version of Pando that knows level 2");
+                .hasMessageContaining("has reached protocol level 2, but this member supports only up to level 1.")
+                .hasMessageContaining("Run a version of Pando that supports level 2");
         Map<Path, byte[]> after = third.disk().files();
         assertThat(after.keySet()).isEqualTo(before.keySet());
         before.forEach(
@@ -307,7 +307,7 @@ final class UpgradeTest {
 
         second.tune(options -> options.maxProtocolLevel(1)); // too late
         second.kill();
-        assertThat(refusal(second)).hasMessageContaining("don't hold it back (maxProtocolLevel)");
+        assertThat(refusal(second)).hasMessageContaining("do not set maxProtocolLevel below that level");
     }
 
     @Test

@@ -3,14 +3,16 @@ package dev.pando.storage.snapshot.format;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** What follows a snapshot's header: chunks of content, and an end mark, each with a head. */
+/**
+ * The format of a snapshot file after its header: content chunks followed by an end marker, each with a chunk header.
+ */
 public final class ChunkFormat {
-    /** The most content that one has. */
+    /** The maximum uncompressed content of a chunk. */
     public static final int MAX_CONTENT_BYTES = 64 << 10;
 
     public static final int HEAD_BYTES = 20;
 
-    /** Of the end mark: length of the content, and its checksum. */
+    /** The size of the end marker's body: the length and checksum of the whole content. */
     public static final int END_BYTES = Long.BYTES + Integer.BYTES;
 
     static final int STORED = 1;
@@ -25,15 +27,15 @@ public final class ChunkFormat {
     private ChunkFormat() {}
 
     /**
-     * A chunk's head.
+     * A chunk header.
      *
-     * @param length of the bytes that follow
-     * @param contentLength of what they hold; 0 for the end mark
-     * @param number of the chunk, from 0; of the end mark how many chunks there are
+     * @param length the number of stored bytes that follow
+     * @param contentLength their uncompressed length; 0 for the end marker
+     * @param number the chunk's number, from 0; for the end marker, the number of chunks
      */
     public record Head(int length, int contentLength, int kind, int number, int crc) {
 
-        /** Whether it may be believed far enough to read what follows. */
+        /** Returns whether the fields are consistent enough to read the chunk's body safely. */
         public boolean isPlausible() {
             return switch (kind) {
                 case STORED -> length == contentLength && isContentLength();
@@ -48,7 +50,7 @@ public final class ChunkFormat {
         }
     }
 
-    /** Writes the head in front of the bytes that stand behind it already. */
+    /** Writes a chunk header in front of a body that is already in the buffer. */
     public static void putHead(ByteBuffer out, int at, int length, int contentLength, int kind, int number, long id) {
         out.putInt(at, length);
         out.putInt(at + CONTENT_LENGTH_AT, contentLength);
@@ -66,7 +68,10 @@ public final class ChunkFormat {
                 in.getInt(at + CRC_AT));
     }
 
-    /** Starts from the snapshot's id, so that a chunk of another one never passes, as its number keeps it in its place. */
+    /**
+     * Computes a chunk's checksum. It includes the snapshot ID, so a chunk of another snapshot never verifies, and the
+     * chunk number, which fixes the chunk's position.
+     */
     static int crc(ByteBuffer in, int at, int length, long id) {
         CRC32C crc = new CRC32C();
         Checksums.add(crc, id);
@@ -75,7 +80,7 @@ public final class ChunkFormat {
         return (int) crc.getValue();
     }
 
-    /** The sum over all content begins with the header's checksum: an end mark belongs to one header. */
+    /** Starts the checksum of the whole content with the header's checksum, which ties the end marker to one header. */
     static CRC32C contentSum(int headerCrc) {
         CRC32C sum = new CRC32C();
         sum.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, headerCrc));

@@ -15,11 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The start of a snapshot's file: what it stands for. The same point and id always have the same bytes.
+ * The header of a snapshot file. The same point and ID always encode to the same bytes.
  *
- * @param group that it belongs to
- * @param id drawn at random for each snapshot: its chunks' checksums start from it
- * @param point what it stands for
+ * @param group the group that the snapshot belongs to
+ * @param id generated randomly for each snapshot; seeds the chunk checksums
+ * @param point the log position that the snapshot covers
  */
 public record SnapshotHeader(long group, long id, SnapshotPoint point) {
     public static final int FORMAT = 1;
@@ -28,7 +28,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
     private static final int MAX_BYTES = 64 << 20;
     private static final int ID_BYTES = 2 * Long.BYTES;
 
-    // Where the fields are. The first four stay where they are in every future format.
+    // Field offsets. The first four fields keep their offsets in every future format.
     private static final int FORMAT_AT = 8;
     private static final int LENGTH_AT = 12;
     private static final int CRC_AT = 16;
@@ -39,10 +39,10 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
     private static final int TERM_AT = 48;
     private static final int TIME_AT = 56;
     private static final int CONFIGURATION_INDEX_AT = 64;
-    private static final int REMOVED_AT = 72; // and 4 bytes of 0
+    private static final int REMOVED_AT = 72; // followed by 4 zero bytes
     private static final int BYTES = 80;
 
-    /** A header as it stands in a file. */
+    /** A header read from a file, with its encoded length and checksum. */
     public record Found(SnapshotHeader header, int length, int crc) {}
 
     public ByteBuffer encode() {
@@ -64,25 +64,25 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
         return out.putInt(CRC_AT, Checksums.around(out, CRC_AT, length));
     }
 
-    /** The checksum in an encoded header. */
+    /** Returns the checksum stored in an encoded header. */
     public static int crcIn(ByteBuffer encoded) {
         return encoded.getInt(CRC_AT);
     }
 
     /**
-     * Reads the header of a file.
+     * Reads a file's header.
      *
-     * @throws CorruptLogException if it is damaged
-     * @throws StorageException if it is of a newer format, or another group's
+     * @throws CorruptLogException if the header is corrupt
+     * @throws StorageException if the file has a newer format or belongs to another group
      */
     public static Found read(Disk.File file, Path path, long group) throws IOException {
         long size = file.size();
         ByteBuffer start = ByteBuffer.allocate(BYTES);
         if (file.read(start, 0) < BYTES) {
-            throw damaged(path, "the file ends after " + size + " bytes, within its header.");
+            throw damaged(path, "the file ends after " + size + " bytes, inside its header.");
         }
         if (start.getLong(0) != MAGIC) {
-            throw damaged(path, "it does not begin as a snapshot does.");
+            throw damaged(path, "the file does not start with the magic number of a snapshot.");
         }
         int length = start.getInt(LENGTH_AT);
         boolean plausible = length >= BYTES && length <= Math.min(size, MAX_BYTES);
@@ -93,7 +93,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
             whole.clear();
         }
         if (!plausible || whole.getInt(CRC_AT) != Checksums.around(whole, CRC_AT, length)) {
-            throw damaged(path, "the checksum of the snapshot's header is wrong.");
+            throw damaged(path, "the checksum of the snapshot header is wrong.");
         }
         int format = whole.getInt(FORMAT_AT);
         if (format != FORMAT) {
@@ -114,7 +114,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
                 && removedCount >= 0
                 && BYTES + (long) configurationLength + (long) removedCount * ID_BYTES == in.capacity();
         if (!fits || in.getLong(INDEX_AT) < 1 || in.getLong(TERM_AT) < 1) {
-            throw damaged(path, "the fields of the snapshot's header don't fit each other.");
+            throw damaged(path, "the fields of the snapshot header are inconsistent.");
         }
         byte[] configuration = new byte[configurationLength];
         in.position(BYTES).get(configuration);
@@ -129,7 +129,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
                     new SnapshotPoint(in.getLong(INDEX_AT), in.getLong(TERM_AT), in.getLong(TIME_AT), at, removed);
             return new SnapshotHeader(in.getLong(GROUP_AT), in.getLong(ID_AT), point);
         } catch (IllegalArgumentException e) {
-            throw new StorageException(path + " can't be read: " + e.getMessage(), e);
+            throw new StorageException(path + " cannot be read: " + e.getMessage(), e);
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a snapshot's content, a chunk at a time, each checked before it is given out. For one thread. */
+/** Reads a snapshot's content chunk by chunk, verifying each chunk before returning it. Not thread-safe. */
 public final class SnapshotInput implements AutoCloseable {
     private static final int WINDOW_BYTES = 256 << 10;
 
@@ -23,7 +23,7 @@ public final class SnapshotInput implements AutoCloseable {
     private final Inflater inflater = new Inflater(true);
     private final byte[] inflated = new byte[ChunkFormat.MAX_CONTENT_BYTES];
 
-    /** Bytes of the file from {@code windowStart} on: what is between 0 and the buffer's limit. */
+    /** The read buffer. Positions 0 to its limit hold the file's bytes from {@code windowStart}. */
     private final ByteBuffer window;
 
     private long windowStart;
@@ -31,7 +31,7 @@ public final class SnapshotInput implements AutoCloseable {
     private int chunks;
     private long contentBytes;
 
-    /** @param limit where the bytes that may be read end */
+    /** @param limit the file offset at which reading stops */
     public SnapshotInput(Disk.File file, Path path, SnapshotHeader.Found found, long limit) {
         this.file = file;
         this.path = path;
@@ -46,14 +46,15 @@ public final class SnapshotInput implements AutoCloseable {
     }
 
     /**
-     * The next chunk's content, valid until the next call; null at the end, when all of it was found right.
+     * Returns the next chunk's content, valid until the next call. Returns null at the end, once the whole content has
+     * been verified.
      *
-     * @throws CorruptLogException if it is not
+     * @throws CorruptLogException if verification fails
      */
     public @Nullable ByteBuffer next() throws IOException {
         ChunkFormat.Head head = loadWhole();
         if (head == null) {
-            throw damaged("the file ends within a chunk.");
+            throw damaged("the file ends in the middle of a chunk.");
         }
         int at = (int) (position - windowStart);
         check(head, at);
@@ -70,7 +71,7 @@ public final class SnapshotInput implements AutoCloseable {
         return content;
     }
 
-    /** Where the last chunk ends that is right and lies below the limit as a whole. For a file that is still to be gone on with. */
+    /** Returns the end offset of the last valid chunk that lies entirely below the limit. Used to resume a transfer. */
     public long soundUpTo(Notices notices) throws IOException {
         try {
             while (loadWhole() != null) {
@@ -79,19 +80,19 @@ public final class SnapshotInput implements AutoCloseable {
                 }
             }
         } catch (CorruptLogException e) {
-            notices.warn("{} at {}: {} It is fetched once more from there on.", path, position, e.what());
+            notices.warn("The partial snapshot {} is corrupt at offset {}: {} The transfer resumes from that offset.", path, position, e.what());
         }
         return position;
     }
 
-    /** Loads a chunk; null if the limit comes before its end. */
+    /** Loads a chunk into the buffer; returns null if it extends beyond the limit. */
     private ChunkFormat.@Nullable Head loadWhole() throws IOException {
         if (!load(ChunkFormat.HEAD_BYTES)) {
             return null;
         }
         ChunkFormat.Head head = ChunkFormat.head(window, (int) (position - windowStart));
         if (!head.isPlausible()) {
-            throw damaged("there is no chunk.");
+            throw damaged("the chunk header is invalid.");
         }
         return load(ChunkFormat.HEAD_BYTES + head.length()) ? head : null;
     }
@@ -114,16 +115,16 @@ public final class SnapshotInput implements AutoCloseable {
             throw damaged("the chunk's checksum is wrong.");
         }
         if (head.number() != chunks) {
-            throw damaged("chunk " + head.number() + " stands where " + chunks + " should.");
+            throw damaged("found chunk " + head.number() + " where chunk " + chunks + " was expected.");
         }
     }
 
     private void checkEnd(ChunkFormat.Head head, ByteBuffer bytes) throws CorruptLogException {
         if (bytes.getLong(0) != contentBytes || bytes.getInt(Long.BYTES) != (int) sum.getValue()) {
-            throw damaged("the checksum over all of the content is wrong.");
+            throw damaged("the checksum of the whole snapshot content is wrong.");
         }
         if (position + ChunkFormat.HEAD_BYTES + head.length() != limit) {
-            throw damaged("something follows on the end.");
+            throw damaged("there is unexpected data after the end marker.");
         }
     }
 
@@ -139,13 +140,13 @@ public final class SnapshotInput implements AutoCloseable {
                 }
                 length += more;
             }
-            // What it was deflated from may be known to have ended only when more is asked for, of which there is none.
+            // The inflater may only detect the end of the stream when asked for more output.
             boolean ended = inflater.finished() || (inflater.inflate(new byte[1]) == 0 && inflater.finished());
             if (length != contentLength || !ended || inflater.getRemaining() > 0) {
-                throw damaged("the chunk has not the length that it claims.");
+                throw damaged("the decompressed chunk does not have the length stated in its header.");
             }
         } catch (DataFormatException e) {
-            throw damaged("the chunk can't be inflated: " + e.getMessage() + ".");
+            throw damaged("the chunk cannot be decompressed: " + e.getMessage() + ".");
         }
         return ByteBuffer.wrap(inflated, 0, contentLength);
     }
@@ -154,7 +155,7 @@ public final class SnapshotInput implements AutoCloseable {
         return new CorruptLogException(path, position, 0, what);
     }
 
-    /** Checks that a file ends with its end mark: it was not cut off. */
+    /** Checks that a file ends with its end marker, and so was not truncated. */
     public static void checkEndsWhole(Disk.File file, Path path, SnapshotHeader.Found found) throws IOException {
         int length = ChunkFormat.HEAD_BYTES + ChunkFormat.END_BYTES;
         long at = file.size() - length;
@@ -169,11 +170,11 @@ public final class SnapshotInput implements AutoCloseable {
                                     end, 0, head.length(), found.header().id());
         }
         if (!whole) {
-            throw new CorruptLogException(path, Math.max(0, at), 0, "there is no end mark: it was cut off.");
+            throw new CorruptLogException(path, Math.max(0, at), 0, "the end marker is missing: the file is truncated.");
         }
     }
 
-    /** Does not close the file, which is whoever gave it. */
+    /** Does not close the file, which the caller owns. */
     @Override
     public void close() {
         inflater.end();

@@ -3,25 +3,25 @@ package dev.pando.storage.snapshot.format;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The names of a group's snapshots. */
+/** The file names in a group's snapshot directory. */
 public final class SnapshotNames {
     private static final String SNAPSHOT = ".snapshot";
     private static final String DAMAGED = ".damaged";
     private static final String UNFINISHED = ".new";
     private static final int DIGITS = 16;
 
-    /** What has come of a snapshot from another member. */
+    /** The data received so far of another member's snapshot. */
     public static final String INCOMING = "incoming.part";
 
-    /** Which one that is, and how much of it is durable. */
+    /** The transfer checkpoint: which snapshot is being received, and how much of it is durable. */
     public static final String INCOMING_STATE = "incoming.state";
 
     private SnapshotNames() {}
 
     /**
-     * What a snapshot's name says.
+     * A parsed snapshot file name.
      *
-     * @param isSetAside it was found damaged, and nobody reads it any more
+     * @param isSetAside whether the snapshot was marked as corrupt and is no longer read
      */
     public record Named(String name, long index, long term, boolean isSetAside) {}
 
@@ -33,12 +33,12 @@ public final class SnapshotNames {
         return folder.resolve("%016x-%016x".formatted(index, term) + SNAPSHOT);
     }
 
-    /** Of one that was found damaged, and that no other has taken the place of. */
+    /** Returns the name for a snapshot that is corrupt and could not be replaced. */
     public static Path setAside(Path folder, long index, long term) {
         return folder.resolve("%016x-%016x".formatted(index, term) + DAMAGED);
     }
 
-    /** A file that gets its real name once it is complete. Whoever finds one at a start deletes it. */
+    /** Returns a temporary name, used until the file is complete. Start-up deletes such files. */
     public static Path unfinished(Path folder, long index, long term, long number) {
         return folder.resolve("%016x-%016x-%d".formatted(index, term, number) + UNFINISHED);
     }
@@ -51,7 +51,7 @@ public final class SnapshotNames {
         return name.equals(INCOMING) || name.equals(INCOMING_STATE);
     }
 
-    /** Null if it is no snapshot's name. */
+    /** Parses a file name; returns null if it is not the name of a snapshot. */
     public static @Nullable Named parse(String name) {
         String ending = name.substring(Math.min(name.length(), 2 * DIGITS + 1));
         boolean isSetAside = ending.equals(DAMAGED);

@@ -6,9 +6,12 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
 
-/** Writes a snapshot's file from its start to its end: a chunk at a time, and synced every few MiB. For one thread. */
+/** Writes a snapshot file sequentially, chunk by chunk, with an fsync every few MiB. Not thread-safe. */
 public final class SnapshotOutput implements AutoCloseable {
-    /** After a chunk of which deflating saves less than a third, so many are stored as they are: what saves little takes longest. */
+    /**
+     * The number of chunks stored uncompressed after one that compresses by less than a third. Data that compresses
+     * poorly takes the longest to compress.
+     */
     private static final int NOT_TRIED = 15;
 
     private final Disk.File file;
@@ -17,13 +20,13 @@ public final class SnapshotOutput implements AutoCloseable {
     private final CRC32C sum;
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
 
-    /** Content that is no whole chunk yet, behind room for a head. */
+    /** The content of the chunk being built, after space for its header. */
     private final byte[] content = new byte[ChunkFormat.HEAD_BYTES + ChunkFormat.MAX_CONTENT_BYTES];
 
     private final byte[] deflated = new byte[ChunkFormat.HEAD_BYTES + ChunkFormat.MAX_CONTENT_BYTES];
     private int filled;
 
-    /** Chunks until deflating is tried again. */
+    /** The number of chunks until compression is tried again. */
     private int untilTried;
 
     private long contentBytes;
@@ -31,7 +34,7 @@ public final class SnapshotOutput implements AutoCloseable {
     private long position;
     private long syncedTo;
 
-    /** @param syncBytes so much may be written without being synced: a sync never has to wait for more */
+    /** @param syncBytes the number of bytes between fsyncs, which bounds how much any fsync has to flush */
     public SnapshotOutput(Disk.File file, SnapshotHeader header, int syncBytes) throws IOException {
         ByteBuffer encoded = header.encode();
         this.file = file;
@@ -41,7 +44,7 @@ public final class SnapshotOutput implements AutoCloseable {
         put(encoded);
     }
 
-    /** Bytes of the file so far. */
+    /** Returns the number of bytes written to the file so far. */
     public long position() {
         return position;
     }
@@ -57,7 +60,7 @@ public final class SnapshotOutput implements AutoCloseable {
         }
     }
 
-    /** Writes what is left, and the end mark, and syncs. */
+    /** Writes the remaining content and the end marker, then fsyncs. */
     public void finish() throws IOException {
         if (filled > 0) {
             putChunk();
@@ -84,7 +87,7 @@ public final class SnapshotOutput implements AutoCloseable {
         filled = 0;
     }
 
-    /** How long the content is deflated; 0 if that saves less than a tenth, or is not tried. */
+    /** Compresses the chunk and returns its length; 0 if compression saves less than a tenth or is skipped. */
     private int deflate() {
         int limit = filled - (filled + 9) / 10;
         if (limit <= 0) {

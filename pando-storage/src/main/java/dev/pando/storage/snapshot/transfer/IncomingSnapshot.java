@@ -17,7 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** What has come of a snapshot from another member. Thread-safe. */
+/** A snapshot that is being received from another member. The transfer can resume after a crash. Thread-safe. */
 public final class IncomingSnapshot {
     private final Disk disk;
     private final Path folder;
@@ -53,10 +53,10 @@ public final class IncomingSnapshot {
     }
 
     /**
-     * Begins with nothing. What there was of another is gone.
+     * Starts a new transfer, discarding any earlier partial snapshot.
      *
-     * @param syncBytes so much may have come without being synced: a crash loses no more
-     * @throws StorageFullException if there is no room
+     * @param syncBytes the number of bytes between fsyncs, and so the most that a crash loses
+     * @throws StorageFullException if the disk is full
      */
     public static IncomingSnapshot begin(Disk disk, Path folder, long group, Snapshot snapshot, int syncBytes)
             throws IOException {
@@ -68,7 +68,8 @@ public final class IncomingSnapshot {
             file = disk.create(folder.resolve(SnapshotNames.INCOMING));
             Path statePath = folder.resolve(SnapshotNames.INCOMING_STATE);
             state = TransferCheckpoint.create(disk, statePath, header, snapshot.fileBytes());
-            // The names are durable before the first mark is: it is never told of an earlier file of the same name.
+            // Make the names durable before the first mark, so that a mark never refers to an older file of the same
+            // name.
             disk.syncDirectory(folder);
             return new IncomingSnapshot(disk, folder, header, snapshot, file, state, syncBytes);
         } catch (IOException | RuntimeException e) {
@@ -87,10 +88,10 @@ public final class IncomingSnapshot {
     }
 
     /**
-     * Goes on with what an earlier process has received: with the chunks that are known to have been synced, and are right. What
-     * else there is may be nowhere but in the system's cache.
+     * Resumes a transfer that an earlier process started. Keeps only chunks that are valid and known to be fsynced,
+     * because the rest may exist only in the page cache.
      *
-     * @return null if there is nothing of this snapshot
+     * @return null if no usable data of this snapshot exists
      */
     public static @Nullable IncomingSnapshot resume(
             Disk disk, Path folder, long group, Snapshot snapshot, int syncBytes, Notices notices) throws IOException {
@@ -138,7 +139,7 @@ public final class IncomingSnapshot {
                 return null;
             }
             if (sound < durable) {
-                state.mark(sound); // before what follows is gone, and other bytes come there
+                state.mark(sound); // lower the mark before the data after it is truncated and overwritten
             }
             file.truncate(sound);
             IncomingSnapshot incoming = new IncomingSnapshot(disk, folder, header, snapshot, file, state, syncBytes);
@@ -180,32 +181,32 @@ public final class IncomingSnapshot {
         return complete;
     }
 
-    /** Whether it can still be gone on with. */
+    /** Returns whether the transfer can continue. */
     public synchronized boolean isUsable() {
         return failure == null && !closed;
     }
 
     private void checkUsable() throws StorageException {
         if (failure != null) {
-            throw new StorageException("The transfer has failed before: " + failure.getMessage(), failure);
+            throw new StorageException("The snapshot transfer failed earlier: " + failure.getMessage(), failure);
         }
         if (closed) {
-            throw new StorageException("What had been received of this snapshot is no longer here.");
+            throw new StorageException("The partially received snapshot was closed or discarded.");
         }
     }
 
-    /** As {@link dev.pando.storage.SnapshotStore.Transfer#append}. */
+    /** See {@link dev.pando.storage.SnapshotStore.Transfer#append}. */
     public synchronized void append(ByteBuffer piece) throws IOException {
         checkUsable();
         int length = piece.remaining();
         if (length > snapshot.fileBytes() - received) {
-            throw new IllegalArgumentException("A piece of " + length + " bytes at " + received
+            throw new IllegalArgumentException("A chunk of " + length + " bytes at offset " + received
                     + " goes beyond the end of a snapshot of " + snapshot.fileBytes() + " bytes.");
         }
         try {
             file.write(piece.duplicate(), received);
         } catch (DiskFullException e) {
-            throw new StorageFullException(folder, length, e); // a part may be there; the next attempt overwrites it
+            throw new StorageFullException(folder, length, e); // a retry overwrites any partial write
         } catch (IOException e) {
             throw fail(e);
         }
@@ -227,7 +228,9 @@ public final class IncomingSnapshot {
         }
     }
 
-    /** Where the system finds out only now that there is no room, what was not synced before does not count as received. */
+    /**
+     * Fsyncs the file. If the disk turns out to be full, data since the previous fsync no longer counts as received.
+     */
     private void syncFile() throws IOException {
         try {
             file.sync();
@@ -241,18 +244,19 @@ public final class IncomingSnapshot {
 
     private StorageException fail(IOException cause) {
         StorageException first = new StorageException(
-                path + " can't be written any more: " + cause + ". What has come of the snapshot is fetched once more.",
+                "Writing " + path + " failed: " + cause + ". The snapshot will be fetched again.",
                 cause);
         failure = first;
         return first;
     }
 
-    /** As {@link dev.pando.storage.SnapshotStore.Transfer#complete}. */
+    /** See {@link dev.pando.storage.SnapshotStore.Transfer#complete}. */
     public synchronized SnapshotPoint complete() throws IOException {
         checkUsable();
         if (received < snapshot.fileBytes()) {
             throw new IllegalStateException(
-                    "Only " + received + " of " + snapshot.fileBytes() + " bytes of the snapshot are here.");
+                    "The snapshot is incomplete: only " + received + " of " + snapshot.fileBytes()
+                            + " bytes have been received.");
         }
         if (complete) {
             return snapshot.point();
@@ -270,7 +274,7 @@ public final class IncomingSnapshot {
                         damage.offset(),
                         0,
                         damage.what(),
-                        "What was received of it is dropped; the snapshot has to be fetched once more.");
+                        "The received data was discarded; the snapshot must be fetched again.");
             }
             throw e;
         }
@@ -281,16 +285,16 @@ public final class IncomingSnapshot {
     private void check() throws IOException {
         SnapshotHeader.Found found = SnapshotHeader.read(file, path, header.group());
         if (!found.header().equals(header)) {
-            throw new CorruptLogException(path, 0, 0, "it is not the snapshot that was announced.");
+            throw new CorruptLogException(path, 0, 0, "the received snapshot is not the one that the sender announced.");
         }
         try (SnapshotInput input = new SnapshotInput(file, path, found, snapshot.fileBytes())) {
             while (input.next() != null) {
-                // each chunk is checked as it is read
+                // reading verifies each chunk
             }
         }
     }
 
-    /** Gives it its name, durably; what it was received with is of no use any more. */
+    /** Durably renames the file to its final name, and deletes the transfer checkpoint. */
     public synchronized void install(Path target) throws IOException {
         checkUsable();
         close();
@@ -299,13 +303,13 @@ public final class IncomingSnapshot {
         disk.delete(folder.resolve(SnapshotNames.INCOMING_STATE));
     }
 
-    /** Drops what was received. */
+    /** Deletes the received data. */
     public synchronized void discard() throws IOException {
         close();
         delete(disk, folder);
     }
 
-    /** Leaves what was received for another time. */
+    /** Closes the files, keeping the received data so that the transfer can resume. */
     public synchronized void close() throws IOException {
         if (!closed) {
             closed = true;

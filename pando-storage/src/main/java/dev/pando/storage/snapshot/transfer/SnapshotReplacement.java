@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** Another member's snapshot, which is to take the place of this one's own. Not gone on with after a crash. For one thread. */
+/**
+ * Receives another member's snapshot to replace the corrupt local one. Does not resume after a crash. Not thread-safe.
+ */
 public final class SnapshotReplacement implements SnapshotStore.Transfer {
     private final long group;
     private final SnapshotStore.Snapshot snapshot;
@@ -24,16 +26,16 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
     private long synced;
     private boolean done;
 
-    /** What becomes of it. */
+    /** Callbacks for the outcome of the transfer. */
     public interface Ending {
-        /** It is whole and durable: gives it its name. */
+        /** Called when the file is complete and durable, to give it its final name. */
         void complete(Path path) throws IOException;
 
-        /** It is not needed. */
+        /** Called when the file is no longer needed. */
         void drop(Path path) throws IOException;
     }
 
-    /** @param path where it is written to; there is no such file yet */
+    /** @param path the file to write; it must not exist yet */
     public SnapshotReplacement(
             Disk disk, long group, SnapshotStore.Snapshot snapshot, Path path, int syncBytes, Ending ending)
             throws IOException {
@@ -58,7 +60,7 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
     public void append(ByteBuffer piece) throws IOException {
         int length = piece.remaining();
         if (length > snapshot.fileBytes() - received) {
-            throw new IllegalArgumentException("A piece of " + length + " bytes at " + received
+            throw new IllegalArgumentException("A chunk of " + length + " bytes at offset " + received
                     + " goes beyond the end of a snapshot of " + snapshot.fileBytes() + " bytes.");
         }
         try {
@@ -90,11 +92,11 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
     private void check() throws IOException {
         SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
         if (found.header().id() != snapshot.id() || !found.header().point().equals(snapshot.point())) {
-            throw new CorruptLogException(path, 0, 0, "it is not the snapshot that was announced.");
+            throw new CorruptLogException(path, 0, 0, "the received snapshot is not the one that the sender announced.");
         }
         try (SnapshotInput input = new SnapshotInput(file, path, found, snapshot.fileBytes())) {
             while (input.next() != null) {
-                // each chunk is checked as it is read
+                // reading verifies each chunk
             }
         }
     }

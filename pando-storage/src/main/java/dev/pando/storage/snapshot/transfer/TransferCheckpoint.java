@@ -12,8 +12,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file beside {@code SnapshotNames#INCOMING}: which snapshot that is, and two marks, written in turn, of how much of it was
- * durable. A mark is written after the sync that it tells of, so it is true whether it reached the disk itself or not.
+ * The checkpoint file of a snapshot transfer. It identifies the snapshot, and holds two alternately written marks that
+ * record how many bytes are durable. A mark is written after the fsync that it describes, so any mark that reaches the
+ * disk is true.
  */
 public final class TransferCheckpoint implements AutoCloseable {
     private static final int FORMAT = 1;
@@ -46,12 +47,12 @@ public final class TransferCheckpoint implements AutoCloseable {
         this.marksAt = marksAt;
     }
 
-    /** How many bytes of the snapshot's file were synced. */
+    /** Returns the number of bytes of the snapshot file that are fsynced. */
     long durable() {
         return durable;
     }
 
-    /** Makes the file, durable but for its name. */
+    /** Creates and fsyncs the file. The caller must fsync the directory. */
     static TransferCheckpoint create(Disk disk, Path path, SnapshotHeader header, long fileBytes) throws IOException {
         ByteBuffer head = encode(header, fileBytes);
         int length = head.capacity();
@@ -68,7 +69,7 @@ public final class TransferCheckpoint implements AutoCloseable {
         }
     }
 
-    /** Opens the file, if it tells of just this snapshot; null otherwise. */
+    /** Opens the file if it describes exactly this snapshot; otherwise returns null. */
     static @Nullable TransferCheckpoint open(Disk disk, Path path, SnapshotHeader header, long fileBytes)
             throws IOException {
         ByteBuffer head = encode(header, fileBytes);
@@ -90,7 +91,7 @@ public final class TransferCheckpoint implements AutoCloseable {
             return state;
         } catch (IOException e) {
             same = false;
-            return null; // the disk can't read it
+            return null; // read error
         } finally {
             if (!same) {
                 file.close();
@@ -99,9 +100,10 @@ public final class TransferCheckpoint implements AutoCloseable {
     }
 
     /**
-     * Up to where the snapshot goes that such a file tells of; 0 if it is damaged, or can't be read, or is of another group.
+     * Returns the index of the snapshot that a checkpoint file describes; 0 if the file is corrupt, unreadable or
+     * belongs to another group.
      *
-     * @throws UnknownFormatException if it is of a newer format
+     * @throws UnknownFormatException if the file has a newer format
      */
     public static long indexIn(Disk disk, Path path, long group) throws IOException {
         try (Disk.File file = disk.open(path)) {
@@ -152,7 +154,7 @@ public final class TransferCheckpoint implements AutoCloseable {
         }
     }
 
-    /** So many bytes were synced just now. */
+    /** Durably records how many bytes of the snapshot file have been fsynced. */
     void mark(long bytes) throws IOException {
         lastMark++;
         ByteBuffer mark = ByteBuffer.allocate(MARK_BYTES).putLong(0, bytes).putInt(MARK_NUMBER_AT, lastMark);

@@ -1,6 +1,8 @@
 package dev.pando.storage.wal.format;
 
-/** Bytes that are no whole, undamaged frame. What that means is for the caller to find out. */
+/**
+ * Thrown when bytes do not form a complete, valid frame. The caller decides whether that is a torn write or corruption.
+ */
 public final class BadFrameException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -10,9 +12,9 @@ public final class BadFrameException extends Exception {
     private final boolean isNewer;
 
     /**
-     * @param offset in the file, of the damaged structure
-     * @param index of the entry concerned, 0 if it is the frame as a whole
-     * @param what is wrong: a sentence
+     * @param offset the file offset of the invalid structure
+     * @param index the affected entry; 0 if the whole frame is affected
+     * @param what a sentence that describes the problem
      */
     public BadFrameException(long offset, long index, String what) {
         this(offset, index, what, false);
@@ -26,12 +28,12 @@ public final class BadFrameException extends Exception {
         this.index = index;
     }
 
-    /** An entry is whole, and this version does not know what it is. */
+    /** Creates the exception for an intact entry that this version does not support. */
     static BadFrameException newer(long offset, long index, String what) {
         return new BadFrameException(offset, index, what, true);
     }
 
-    /** Whether nothing is damaged: a newer version wrote it. */
+    /** Returns whether the data is intact but was written by a newer version. */
     public boolean isNewer() {
         return isNewer;
     }

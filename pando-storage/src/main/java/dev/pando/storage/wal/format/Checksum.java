@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.function.IntUnaryOperator;
 import java.util.zip.CRC32C;
 
-/** CRC32C over numbers (big-endian) and bytes. For one thread. */
+/** Computes a CRC32C over big-endian numbers and byte ranges. Not thread-safe. */
 public final class Checksum {
     private final CRC32C crc = new CRC32C();
     private final byte[] number = new byte[Long.BYTES];
@@ -15,7 +15,7 @@ public final class Checksum {
         return this;
     }
 
-    /** Adds {@code length} bytes from an absolute position on; leaves the buffer as it is. */
+    /** Adds {@code length} bytes from an absolute position, without changing the buffer's position. */
     public Checksum add(ByteBuffer bytes, int position, int length) {
         crc.update(bytes.slice(position, length));
         return this;
@@ -26,15 +26,15 @@ public final class Checksum {
     }
 
     /**
-     * Finds four bytes that a checksum covers by what comes out of it. There are always just one: each of their bits changes the checksum in a
-     * way of its own, whatever the others are.
+     * Finds the value of four checksummed bytes that produces a wanted checksum. There is exactly one solution, because
+     * a CRC is linear and each of the 32 bits changes it independently.
      *
-     * @param checksum of all that is covered, with these four bytes in it
+     * @param checksum computes the checksum of the whole data, given a value for the four bytes
      */
     static int solve(IntUnaryOperator checksum, int wanted) {
         int ofNone = checksum.applyAsInt(0);
         int[] bits = new int[Integer.SIZE];
-        int[] changes = new int[Integer.SIZE]; // by their highest bit
+        int[] changes = new int[Integer.SIZE]; // indexed by their highest bit
         for (int i = 0; i < Integer.SIZE; i++) {
             int bit = 1 << i;
             int change = checksum.applyAsInt(bit) ^ ofNone;

@@ -8,38 +8,39 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A frame that was read, its head verified. Valid until its cursor moves on; its entries have memory of their own.
+ * A frame read from a segment, with its header verified. Valid until its cursor advances; the entries that it returns
+ * are copies and stay valid.
  *
- * @param header its head
- * @param crc the checksum that the next frame repeats
- * @param offset where it begins in the file
- * @param key of the segment
- * @param window bytes that hold the whole frame
- * @param at where it begins in them
+ * @param header the frame's header
+ * @param crc the checksum that the next frame chains to
+ * @param offset the frame's offset in the file
+ * @param key the segment's key
+ * @param window a buffer that holds the whole frame
+ * @param at the frame's position in that buffer
  */
 public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, ByteBuffer window, int at) {
 
-    /** Where the next frame begins. */
+    /** Returns the offset of the next frame. */
     public long end() {
         return offset + header.alignedLength();
     }
 
-    /** All entries. */
+    /** Returns all entries of the frame. */
     public List<LogEntry> entries() throws BadFrameException {
         return entries(header.firstIndex(), header.lastIndexAfter());
     }
 
     /**
-     * The entries from one index to another, as far as the frame has them; others aren't looked at. They share one array.
+     * Returns the frame's entries in an inclusive index range, without verifying the others. They share one array.
      *
-     * @throws BadFrameException if one of them is damaged
+     * @throws BadFrameException if one of the requested entries is corrupt
      */
     public List<LogEntry> entries(long from, long to) throws BadFrameException {
         int first = (int) Math.min(header.count(), Math.max(0, from - header.firstIndex()));
         int end = (int) Math.max(first, Math.min(header.count() - 1, to - header.firstIndex()) + 1);
         int begin = skip(header.headLength(), 0, first);
         byte[] records = new byte[skip(begin, first, end) - begin];
-        skip(begin + records.length, end, header.count()); // the rest of the directory has to fit, too
+        skip(begin + records.length, end, header.count()); // also validates the rest of the directory
         window.get(at + begin, records);
         Entries.Builder entries = new Entries.Builder();
         int used = 0;
@@ -51,21 +52,21 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
         return entries.build();
     }
 
-    /** Where the records from one to before another end in the frame, if they begin at a position. */
+    /** Returns the position after records {@code first} to {@code end - 1}, given the position of the first. */
     private int skip(int position, int first, int end) throws BadFrameException {
         int next = position;
         for (int i = first; i < end; i++) {
             int length = FrameHeader.recordLength(window, at, i);
             if (length < LogEntry.HEADER_BYTES || length > header.length() - next) {
                 throw new BadFrameException(
-                        offset, header.firstIndex() + i, "the frame's directory doesn't fit its length.");
+                        offset, header.firstIndex() + i, "the record lengths in the frame's directory do not match the frame's length.");
             }
             next += length;
         }
         return next;
     }
 
-    /** The record that stands at a position of the frame, from its copy at {@code from} in {@code records}. */
+    /** Decodes the record at a position of the frame, using its copy at {@code from} in {@code records}. */
     private LogEntry entry(int i, int position, byte[] records, int from) throws BadFrameException {
         long index = header.firstIndex() + i;
         int length = FrameHeader.recordLength(window, at, i);
@@ -85,7 +86,7 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
             throw new BadFrameException(
                     offset + position,
                     index,
-                    "the record is not the one that the frame's directory names: " + entry + ".");
+                    "the record does not match the frame's directory: " + entry + ".");
         }
         return entry;
     }

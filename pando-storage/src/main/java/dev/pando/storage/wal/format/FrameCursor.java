@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a segment's frames one after the other, through a window that is moved over the file. Checks lengths before it
- * makes room for them. For one thread.
+ * Reads a segment's frames sequentially through a sliding buffer. Validates lengths before allocating memory for them.
+ * Not thread-safe.
  */
 public final class FrameCursor {
     private final Disk.File file;
@@ -15,15 +15,15 @@ public final class FrameCursor {
     private final long limit;
     private long position;
 
-    /** Bytes of the file from {@code windowStart} on: what is between 0 and the buffer's limit. */
+    /** The read buffer. Positions 0 to its limit hold the file's bytes from {@code windowStart}. */
     private ByteBuffer window;
 
     private long windowStart;
 
     /**
-     * @param position where the first frame begins
-     * @param limit where the bytes that may be read end
-     * @param windowBytes how much to read at once; a larger frame makes it grow
+     * @param position the offset of the first frame
+     * @param limit the file offset at which reading stops
+     * @param windowBytes how much to read at once; the buffer grows for a larger frame
      */
     public FrameCursor(Disk.File file, SegmentKey key, long position, long limit, int windowBytes) {
         this.file = file;
@@ -35,30 +35,30 @@ public final class FrameCursor {
                 .limit(0);
     }
 
-    /** Where the next frame begins. */
+    /** Returns the offset of the next frame. */
     public long position() {
         return position;
     }
 
-    /** Goes to another place, from which {@link #next} reads. */
+    /** Sets the offset from which {@link #next} reads. */
     public void moveTo(long newPosition) {
         position = newPosition;
     }
 
     /**
-     * Reads the frame at the position and moves on to the next.
+     * Reads the frame at the current position and advances past it.
      *
-     * @return the frame, its head verified, its entries not
-     * @throws BadFrameException if what stands there is no frame; the position stays
+     * @return the frame, with its header verified but not its entries
+     * @throws BadFrameException if there is no valid frame; the position does not change
      */
     public Frame next() throws IOException, BadFrameException {
         Frame frame = tryHead();
         if (frame == null) {
-            throw new BadFrameException(position, 0, "there is no valid frame.");
+            throw new BadFrameException(position, 0, "no valid frame starts at this offset.");
         }
         int length = frame.header().length();
         if (!load(length)) {
-            throw new BadFrameException(position, 0, "the frame is cut off.");
+            throw new BadFrameException(position, 0, "the frame is truncated.");
         }
         int at = (int) (position - windowStart);
         Frame whole = new Frame(frame.header(), frame.crc(), position, key, window, at);
@@ -66,7 +66,10 @@ public final class FrameCursor {
         return whole;
     }
 
-    /** The frame at the position with only its head and directory read, null if there is no valid one. Doesn't move. */
+    /**
+     * Reads only the header and directory of the frame at the position, without advancing. Returns null if they are
+     * invalid.
+     */
     public @Nullable Frame tryHead() throws IOException {
         if (!load(FrameHeader.BYTES)) {
             return null;
@@ -82,7 +85,7 @@ public final class FrameCursor {
                 : new Frame(header, FrameHeader.chainedCrcIn(window, at), position, key, window, at);
     }
 
-    /** The next frame whose head is right, looked for at every place where one may begin, from here on; null if there is none. */
+    /** Searches every aligned offset from the position for a valid frame header. Returns null if none is found. */
     public @Nullable Frame find(long end) throws IOException {
         for (; position < end; position += FrameHeader.ALIGNMENT) {
             if ((int) (peek() >>> 32) == FrameHeader.MAGIC) {
@@ -95,12 +98,12 @@ public final class FrameCursor {
         return null;
     }
 
-    /** The 8 bytes at the position, 0 beyond the end. */
+    /** Returns the 8 bytes at the position; 0 beyond the end. */
     public long peek() throws IOException {
         return load(Long.BYTES) ? window.getLong((int) (position - windowStart)) : 0;
     }
 
-    /** Makes sure that {@code length} bytes from the position on are in the window. */
+    /** Loads {@code length} bytes from the position into the buffer; returns false if they are not available. */
     private boolean load(int length) throws IOException {
         if (length > limit - position) {
             return false;
@@ -112,7 +115,7 @@ public final class FrameCursor {
         return window.limit() - (position - windowStart) >= length;
     }
 
-    /** What the window has from the position on is not read again. */
+    /** Refills the buffer, keeping the bytes from the position onwards that it already holds. */
     private void refill(int length) throws IOException {
         boolean hasSome = position >= windowStart && position < windowStart + window.limit();
         window.position(hasSome ? (int) (position - windowStart) : window.limit());

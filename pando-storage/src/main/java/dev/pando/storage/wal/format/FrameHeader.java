@@ -8,22 +8,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The head of a frame, the unit in which a segment is written. The directory follows it: length and checksum of each
- * entry, so that an entry that rots is still known by index, term and checksum, and those after it can be found.
+ * The header of a frame, which is the unit in which a segment is written. The header is followed by a directory with
+ * the length and checksum of each entry. A corrupt entry can therefore still be identified by index, term and checksum,
+ * and the entries after it can still be found.
  *
- * @param type what the frame says
- * @param length bytes of the frame, head and directory included, without what aligns the next frame
- * @param count of entries
- * @param previousCrc checksum of the frame before, or of the segment's header: frames form a chain
- * @param firstIndex of the entries; for a cut the first index dropped
- * @param term of all entries of the frame, 0 if there are none
- * @param termBefore of the entry at {@code firstIndex - 1}, 0 if there is none
- * @param timeBeforeMs replicated time of that entry
- * @param syncMark offset in the file below which everything was durable before this frame was written; of a mended one the checksum of the
- *     last frame that it stands for, which the next one repeats
- * @param commitIndex known then to be committed; not above the log's last index after this frame
- * @param voteVersion of the {@link VoteFile} that was durable then; it grows with each start of the store, too, so that
- *     frames of two starts never form a chain by chance
+ * @param type the frame's type
+ * @param length the frame's size in bytes, including header and directory but not alignment padding
+ * @param count the number of entries
+ * @param previousCrc the checksum of the previous frame, or of the segment header; this chains the frames
+ * @param firstIndex the index of the first entry; for a truncation, the first index removed
+ * @param term the term of all entries in the frame; 0 if there are none
+ * @param termBefore the term of the entry at {@code firstIndex - 1}; 0 if there is none
+ * @param timeBeforeMs the replicated time of that entry
+ * @param syncMark the file offset below which everything was durable before this frame was written. In a repair frame,
+ *     this field instead holds the checksum of the last frame that it replaces, which the next frame chains to
+ * @param commitIndex the commit index known at the time of writing; at most the log's last index after this frame
+ * @param voteVersion the durable version of the {@link VoteFile} at the time of writing. It also grows each time the
+ *     store is opened, so frames from two runs never form a chain by chance
  */
 public record FrameHeader(
         FrameType type,
@@ -42,13 +43,13 @@ public record FrameHeader(
     public static final int DIRECTORY_ENTRY_BYTES = 8;
     public static final int ALIGNMENT = 8;
 
-    /** A frame grows beyond this only if it has a single entry: what a reader may have to skip is bounded. */
+    /** Only a frame with a single entry may be larger than this. Bounds how much a reader may have to skip. */
     public static final int MAX_SHARED_BYTES = 32 << 10;
 
-    /** The same for a frame that stands for others, but for what is left over of their room. */
+    /** The same limit for a repair frame, not counting its padding. */
     public static final int MAX_MENDED_BYTES = 2 * MAX_SHARED_BYTES;
 
-    /** That of the largest entry, and what is left over of the room of a mended one: less than another head. */
+    /** The largest frame: the largest entry, plus a repair frame's padding, which is smaller than a header. */
     private static final int MAX_BYTES =
             BYTES + DIRECTORY_ENTRY_BYTES + LogEntry.HEADER_BYTES + LogEntry.MAX_PAYLOAD_BYTES + BYTES;
 
@@ -56,7 +57,7 @@ public record FrameHeader(
 
     private static final int CRC_AT = 4;
     private static final int LENGTH_AT = 8;
-    private static final int TYPE_AT = 12; // and three bytes of 0
+    private static final int TYPE_AT = 12; // followed by 3 zero bytes
     private static final int COUNT_AT = 16;
     private static final int PREVIOUS_CRC_AT = 20;
     private static final int FIRST_INDEX_AT = 24;
@@ -67,18 +68,18 @@ public record FrameHeader(
     private static final int COMMIT_AT = 64;
     private static final int VOTE_VERSION_AT = 72;
 
-    /** Offset in the file below which everything was durable before this frame was written, 0 if it doesn't say. */
+    /** Returns the file offset below which everything was durable before this frame was written; 0 if not recorded. */
     @Override
     public long syncMark() {
         return type == FrameType.MENDED ? 0 : syncMark;
     }
 
-    /** Bytes until the next frame begins. */
+    /** Returns the frame's size including alignment padding. */
     public long alignedLength() {
         return align(length);
     }
 
-    /** Bytes of head and directory. */
+    /** Returns the size of the header and directory. */
     public int headLength() {
         return headLength(count);
     }
@@ -91,21 +92,21 @@ public record FrameHeader(
         return (length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }
 
-    /** Where the log ends before the first index. */
+    /** Returns the end of the log just before the frame's first index. */
     public LogEnd before() {
         return new LogEnd(firstIndex - 1, termBefore, timeBeforeMs);
     }
 
-    /** The last index of the log after this frame. */
+    /** Returns the log's last index after this frame. */
     public long lastIndexAfter() {
         return firstIndex + count - 1;
     }
 
     /**
-     * Writes the head in front of a directory that is already there.
+     * Writes the header in front of a directory that is already in the buffer.
      *
-     * @param at where in {@code out} the frame begins
-     * @param offset where in the file it will begin
+     * @param at the frame's position in {@code out}
+     * @param offset the offset that the frame will have in the file
      * @return the frame's checksum
      */
     public int encode(ByteBuffer out, int at, SegmentKey key, long offset) {
@@ -126,12 +127,12 @@ public record FrameHeader(
         return crc;
     }
 
-    /** Length of an entry's record, from the directory of the frame that begins at {@code at}. */
+    /** Returns the length of an entry's record, from the directory of the frame at {@code at}. */
     public static int recordLength(ByteBuffer frame, int at, int entry) {
         return frame.getInt(at + headLength(entry));
     }
 
-    /** Checksum of an entry's record, from the directory of the frame that begins at {@code at}. */
+    /** Returns the checksum of an entry's record, from the directory of the frame at {@code at}. */
     public static int recordCrc(ByteBuffer frame, int at, int entry) {
         return frame.getInt(at + headLength(entry) + Integer.BYTES);
     }
@@ -145,10 +146,10 @@ public record FrameHeader(
     }
 
     /**
-     * Bytes of head and directory that a frame claims to have, for whoever has read its first {@link #BYTES}.
+     * Returns the unverified size of a frame's header and directory, given its first {@link #BYTES} bytes.
      *
-     * @param room bytes from the frame's start to the end of the file
-     * @return 0 if what stands there can't be a frame
+     * @param room the number of bytes from the frame's start to the end of the file
+     * @return 0 if the bytes cannot be a frame
      */
     public static int claimedHeadLength(ByteBuffer in, int at, long room) {
         int length = in.getInt(at + LENGTH_AT);
@@ -165,13 +166,13 @@ public record FrameHeader(
         return plausible ? headLength(count) : 0;
     }
 
-    /** What stood in several frames may have to go into few, and these have to fill the room. */
+    /** Repair frames may be larger: the entries of several frames may go into fewer, which must fill the same space. */
     private static int maxSharedBytes(int type) {
         return type == FrameType.MENDED.code() ? MAX_MENDED_BYTES + BYTES : MAX_SHARED_BYTES;
     }
 
     /**
-     * Decodes head and directory, which must be in {@code in} as {@link #claimedHeadLength} says.
+     * Decodes a header. The buffer must hold as many bytes as {@link #claimedHeadLength} returned.
      *
      * @return null if the checksum is wrong
      */
@@ -194,17 +195,17 @@ public record FrameHeader(
                 in.getLong(at + VOTE_VERSION_AT));
     }
 
-    /** The checksum that the frame after the one at {@code at} repeats. */
+    /** Returns the checksum that the frame after the one at {@code at} chains to. */
     static int chainedCrcIn(ByteBuffer in, int at) {
         boolean isMended = in.get(at + TYPE_AT) == FrameType.MENDED.code();
         return isMended ? (int) in.getLong(at + SYNC_MARK_AT) : crcIn(in, at);
     }
 
     /**
-     * A salt with which the checksum of a frame is right, for whoever does not know that of the segment. If the frame is sound then all others of
-     * the segment are right with it, too.
+     * Computes a salt under which a frame's checksum is valid, for a segment whose salt is lost. If the frame is
+     * intact, all other frames of the segment are valid under that salt too.
      *
-     * @param in head and directory, as {@link #claimedHeadLength} says
+     * @param in the header and directory, of the size that {@link #claimedHeadLength} returned
      */
     public static long saltOf(ByteBuffer in, int at, long group, long offset) {
         int headLength = headLength(in.getInt(at + COUNT_AT));

@@ -1,14 +1,14 @@
 package dev.pando.storage.wal.format;
 
-/** What a frame says. The codes are part of the format and never change. */
+/** The type of a frame. The codes are part of the on-disk format and never change. */
 public enum FrameType {
-    /** Entries, all of one term. */
+    /** Appends entries, all of one term. */
     ENTRIES(1),
-    /** The log's entries from the frame's first index on are dropped. */
+    /** Truncates the log: removes all entries from the frame's first index onwards. */
     CUT(2),
     /**
-     * Stands where frames were that had been damaged: the log's entries from the frame's first index on are dropped, if there are any, and
-     * these follow, all of one term, if there are any. What it does not need of the room is left over in it.
+     * A repair frame, written in place of corrupt frames. Truncates any entries from its first index onwards, then
+     * appends zero or more entries of one term. Unused space in the frame is padding.
      */
     MENDED(3);
 

@@ -11,8 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sealed segment's index in a file of its own, so that opening a log need not read all of it. Derived: it isn't
- * synced, and one that is missing, torn or of another segment is made anew.
+ * Stores a sealed segment's index in a separate file, so that opening a log need not read every segment. The file is
+ * derived data: it is not fsynced, and it is rebuilt if it is missing, torn or belongs to another segment.
  */
 public final class IndexFile {
     private static final long MAGIC = 0x50414e444f494458L; // "PANDOIDX"
@@ -45,30 +45,33 @@ public final class IndexFile {
         disk.rename(unfinished, segment.sidecar());
     }
 
-    /** It says nothing of its segment any more, durably, but that this was sealed. */
+    /** Durably empties an index file. The empty file still shows that its segment was sealed. */
     public static void empty(Disk disk, Path sidecar) throws IOException {
         try (Disk.File file = disk.open(sidecar)) {
             file.truncate(0);
             file.sync();
         } catch (NoSuchFileException e) {
-            // it says nothing, once that is durable
+            // a missing file is just as invalid, once its absence is durable
         }
         disk.syncDirectory(Objects.requireNonNull(sidecar.getParent()));
     }
 
-    /** The index of a segment, or null if its sidecar can't be used. */
+    /** Reads a segment's index; returns null if its index file cannot be used. */
     public static @Nullable SegmentIndex read(Disk disk, SealedSegment segment) throws IOException {
         ByteBuffer in = load(disk, segment);
         return in != null && in.getInt(FORMAT_AT) == FORMAT && belongsTo(in, segment) ? decode(in, segment) : null;
     }
 
-    /** Whether it is sound, and of a format that this version does not know. */
+    /** Returns whether the index file is intact but has a format that this version does not support. */
     public static boolean isOfUnknownFormat(Disk disk, SealedSegment segment) throws IOException {
         ByteBuffer in = load(disk, segment);
         return in != null && in.getInt(FORMAT_AT) != FORMAT;
     }
 
-    /** The whole file; null if it is missing or damaged, or can't be read. It says less of each frame than that has bytes. */
+    /**
+     * Reads the whole file; returns null if it is missing, corrupt or unreadable. A valid index is never larger than
+     * its segment, which bounds the allocation.
+     */
     private static @Nullable ByteBuffer load(Disk disk, SealedSegment segment) throws IOException {
         try (Disk.File file = disk.open(segment.sidecar())) {
             long size = file.size();
@@ -79,11 +82,14 @@ public final class IndexFile {
             boolean isSound = file.read(in, 0) == size && in.getLong(0) == MAGIC && in.getInt(CRC_AT) == crc(in);
             return isSound ? in : null;
         } catch (IOException e) {
-            return null; // there is none, or the disk can't read it
+            return null; // missing or unreadable
         }
     }
 
-    /** The salt of the segment that a sidecar belongs to, for whoever can't read it there; 0 if there is no sidecar. */
+    /**
+     * Returns the segment salt recorded in an index file, for when the segment header is corrupt; 0 if there is no such
+     * file.
+     */
     public static long saltIn(Disk disk, Path sidecar) throws IOException {
         try (Disk.File file = disk.open(sidecar)) {
             ByteBuffer salt = ByteBuffer.allocate(Long.BYTES);
@@ -126,7 +132,10 @@ public final class IndexFile {
         out.putLong(place.index()).putLong(place.offset());
     }
 
-    /** Where a lost header was made anew the segment may begin later than it did. */
+    /**
+     * Returns whether the index matches a segment. A segment with a rebuilt header may start at a later index than
+     * before.
+     */
     private static boolean belongsTo(ByteBuffer in, SealedSegment segment) {
         int points = in.getInt(POINTS_AT);
         int runs = in.getInt(RUNS_AT);

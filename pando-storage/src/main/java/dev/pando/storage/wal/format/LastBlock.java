@@ -5,18 +5,18 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What a segment holds of the block in which its last frame ends. Taken from frames that were verified, and not read again when
- * the block is written with what follows: a bit that flips on the way from the disk would be written over what is right.
+ * The used part of the block in which a segment's last frame ends. It is copied from verified frames and not re-read
+ * when the block is rewritten with new data, because a bit flipped during that read would overwrite good data.
  */
 public final class LastBlock {
     private final byte[] bytes = new byte[Disk.BLOCK_BYTES];
     private int length;
 
-    /** The next frame is good. */
+    /** Records the next verified frame. */
     void take(Frame frame) {
         long block = frame.end() & -Disk.BLOCK_BYTES;
         long from = Math.max(frame.offset(), block);
-        long to = frame.offset() + frame.header().length(); // what is between that and the frame's end is zeros
+        long to = frame.offset() + frame.header().length(); // the padding after this is zeros
         length = (int) (frame.end() - block);
         int known = (int) (from - block);
         int content = (int) Math.max(0, to - from);
@@ -26,7 +26,7 @@ public final class LastBlock {
         Arrays.fill(bytes, known + content, length, (byte) 0);
     }
 
-    /** From the block's beginning to the frame's end. */
+    /** Returns the bytes from the start of the block to the end of the last frame. */
     public ByteBuffer content() {
         return ByteBuffer.wrap(bytes, 0, length);
     }

@@ -1,25 +1,25 @@
 package dev.pando.storage.wal.format;
 
 /**
- * A place in a log that only grows: below it everything was once durable.
+ * A physical position in the log, below which everything was once durable. It only moves forward.
  *
- * @param sequence of a segment, 0 for none
- * @param offset in that segment's file
+ * @param sequence the segment's sequence number; 0 for none
+ * @param offset the offset in that segment's file
  */
 public record LogPosition(long sequence, long offset) {
     public static final LogPosition NONE = new LogPosition(0, 0);
 
-    /** The log had come to a segment that is lost: nobody knows where it ended there. For what is in memory, not for the disk. */
+    /** Returns a position at an unknown offset in a lost segment. Used only in memory, and never persisted. */
     public static LogPosition somewhereIn(long sequence) {
         return new LogPosition(sequence, Long.MAX_VALUE);
     }
 
-    /** Whether it says nothing but that the log had come to the segment. */
+    /** Returns whether only the segment is known, and not the offset. */
     public boolean isSomewhere() {
         return offset == Long.MAX_VALUE;
     }
 
-    /** The offset in this segment below which everything was durable; 0 if the position says nothing of it. */
+    /** Returns the offset below which a segment was durable; 0 if this position is in another segment. */
     public long within(long segment) {
         return segment == sequence ? offset : 0;
     }

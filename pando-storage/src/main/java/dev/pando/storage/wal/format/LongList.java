@@ -2,7 +2,7 @@ package dev.pando.storage.wal.format;
 
 import java.util.Arrays;
 
-/** Ascending numbers, without a box for each. Not thread-safe. */
+/** A list of ascending, unboxed longs. Not thread-safe. */
 final class LongList {
     private long[] values = new long[8];
     private int size;
@@ -26,7 +26,7 @@ final class LongList {
         size = newSize;
     }
 
-    /** Where the last value stands that is {@code value} or less; -1 if there is none. */
+    /** Returns the position of the last value that is at most {@code value}; -1 if there is none. */
     int floor(long value) {
         int found = Arrays.binarySearch(values, 0, size, value);
         return found >= 0 ? found : -found - 2;

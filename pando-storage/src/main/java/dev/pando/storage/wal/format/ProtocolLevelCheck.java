@@ -6,19 +6,19 @@ import dev.pando.storage.UnknownFormatException;
 import java.nio.file.Path;
 
 /**
- * The protocol level that a log has reached, by its configurations. What stands behind them may be of that level: a member that does not
- * know it can't carry it out, even where it can read it.
+ * Checks the protocol level that a log's configurations have reached. Entries after a configuration may use features of
+ * its level, so a member that does not support the level cannot apply them, even if it can decode them.
  */
 public final class ProtocolLevelCheck {
     private ProtocolLevelCheck() {}
 
     /**
-     * Refuses a log of a level that its member does not know.
+     * Rejects a log whose protocol level is higher than the member supports.
      *
-     * @param log where it is
-     * @param configurations all that it has
-     * @param snapshot of its snapshot, if there is one
-     * @param highest that the member knows
+     * @param log the log's directory
+     * @param configurations all configuration entries in the log
+     * @param snapshot the configuration of the snapshot, if there is one
+     * @param highest the highest level that the member supports
      */
     public static void check(Path log, Iterable<LogEntry> configurations, Configuration snapshot, int highest)
             throws UnknownFormatException {
@@ -27,15 +27,15 @@ public final class ProtocolLevelCheck {
             try {
                 level = Math.max(level, Configuration.decode(entry.payload()).level());
             } catch (IllegalArgumentException e) {
-                throw new UnknownFormatException("Entry " + entry.index() + " in " + log + " can't be read. "
-                        + e.getMessage() + " Start the version of Pando that wrote it, or a newer one.");
+                throw new UnknownFormatException("Entry " + entry.index() + " in " + log + " cannot be read. "
+                        + e.getMessage() + " Run the version of Pando that wrote it, or a newer one.");
             }
         }
         if (level > highest) {
             throw new UnknownFormatException("The log in " + log + " has reached protocol level " + level
-                    + ", and this member goes up to level " + highest
-                    + ". Nothing was changed: start a version of Pando that knows level " + level
-                    + ", and don't hold it back (maxProtocolLevel).");
+                    + ", but this member supports only up to level " + highest
+                    + ". Nothing was changed. Run a version of Pando that supports level " + level
+                    + ", and do not set maxProtocolLevel below that level.");
         }
     }
 }

@@ -3,14 +3,14 @@ package dev.pando.storage.wal.format;
 import java.nio.file.Path;
 
 /**
- * A sealed segment: nothing is written to it any more. What is kept of it in memory, so it is small.
+ * The in-memory metadata of a sealed segment, one that is no longer appended to.
  *
- * @param path of its file
- * @param header its header, without the configuration
- * @param firstFrame where its first frame begins
- * @param end where its last frame ends
- * @param lastCrc of its last frame, or of its header if it has none
- * @param limitIndex entries from this one on are cut, or are in later segments
+ * @param path the segment's file
+ * @param header its header, without the configuration, to save memory
+ * @param firstFrame the offset of its first frame
+ * @param end the offset at which its last frame ends
+ * @param lastCrc the checksum of its last frame, or of its header if it has no frames
+ * @param limitIndex entries from this index onwards were truncated or are in later segments
  */
 public record SealedSegment(Path path, SegmentHeader header, long firstFrame, long end, int lastCrc, long limitIndex) {
 
@@ -34,7 +34,7 @@ public record SealedSegment(Path path, SegmentHeader header, long firstFrame, lo
         return new SealedSegment(path, header, firstFrame, end, lastCrc, index);
     }
 
-    /** As the next segment's header names it. */
+    /** Returns this segment as the next segment's header refers to it. */
     public SegmentHeader.Predecessor asPredecessor() {
         return new SegmentHeader.Predecessor(sequence(), end, lastCrc);
     }

@@ -11,14 +11,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A segment's file, some blocks of which the disk may not be able to read any more. That is damage like any other: whoever {@linkplain #open reads
- * the log} is told so, and whoever {@linkplain #toRepair repairs} it finds bytes there that are sure to be wrong. What is written there makes good
- * blocks of them, if the disk has others to put in their place.
+ * A segment file that treats unreadable disk blocks as corruption. When {@linkplain #open opened for reading}, such a
+ * block causes a {@link CorruptLogException}. When {@linkplain #toRepair opened for repair}, it reads as placeholder
+ * bytes that are never valid. Overwriting the block makes it readable again if the disk can remap it.
  *
- * <p>Where neither of the file's first two blocks can be read either, it is the disk that has failed, and says so itself.
+ * <p>If the first two blocks and the last block are all unreadable, the disk itself has failed, and its error is
+ * rethrown.
  */
 public final class SegmentFile implements Disk.File {
-    /** Neither zeros, which the log ends with, nor anything that a frame begins with. */
+    /** The placeholder byte. Differs from zero, which ends the log, and from the start of a frame. */
     private static final byte MADE_UP = (byte) 0xeb;
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -27,7 +28,7 @@ public final class SegmentFile implements Disk.File {
     private final Path path;
     private final boolean isRepaired;
 
-    /** What the file had; it may be cut off. */
+    /** The file's original size. The file may since have been truncated. */
     private final long bytes;
 
     private final Set<Long> madeUp = new TreeSet<>();
@@ -39,32 +40,32 @@ public final class SegmentFile implements Disk.File {
         this.bytes = bytes;
     }
 
-    /** Reads throw a {@link CorruptLogException} where the disk can't read. */
+    /** Opens a file whose reads throw {@link CorruptLogException} on an unreadable block. */
     public static SegmentFile open(Disk disk, Path path) throws IOException {
         return new SegmentFile(disk.open(path), path, false, 0);
     }
 
-    /** As {@link #open}, for whoever reads all of it once, to check it or to pass it on. */
+    /** Like {@link #open}, for reading the file once to verify it or to send it to a peer. */
     public static SegmentFile toCheck(Disk disk, Path path) throws IOException {
         return new SegmentFile(disk.openToCheck(path), path, false, 0);
     }
 
-    /** As {@link #toCheck}, and what the disk can't read is made up. */
+    /** Like {@link #toCheck}, but unreadable blocks read as placeholder bytes. */
     public static SegmentFile toExamine(Disk disk, Path path) throws IOException {
         return new SegmentFile(disk.openToCheck(path), path, true, 0);
     }
 
-    /** What the disk can't read is made up. */
+    /** Opens a file for repair: unreadable blocks read as placeholder bytes. */
     public static SegmentFile toRepair(Disk disk, Path path) throws IOException {
         return toRepair(disk, path, 0);
     }
 
-    /** The same, and what was cut off reads as zeros. */
+    /** Opens a file for repair. If it was truncated, the missing part up to {@code bytes} reads as zeros. */
     public static SegmentFile toRepair(Disk disk, Path path, long bytes) throws IOException {
         return new SegmentFile(disk.open(path), path, true, bytes);
     }
 
-    /** Reads as zeros, in the place of a file that is lost. Can't be written. */
+    /** Returns a stand-in for a lost file. It reads as zeros and cannot be written. */
     public static SegmentFile lost(Path path, long bytes) {
         return new SegmentFile(new NoFile(path), path, true, bytes);
     }
@@ -89,7 +90,7 @@ public final class SegmentFile implements Disk.File {
                 throw e;
             }
             if (!isRepaired) {
-                throw new CorruptLogException(path, position, 0, "the disk can't read what is there: " + e + ".");
+                throw new CorruptLogException(path, position, 0, "the disk returned a read error: " + e + ".");
             }
             target.position(start);
             readBlocks(target, position);
@@ -118,7 +119,7 @@ public final class SegmentFile implements Disk.File {
         return !isReadable(0) && !isReadable(Disk.BLOCK_BYTES) && !isReadable(Math.max(0, file.size() - 1));
     }
 
-    /** Whether the block can be read that a byte is in. */
+    /** Returns whether the block that contains an offset is readable. */
     private boolean isReadable(long position) {
         try {
             file.read(ByteBuffer.allocate(1), position);
@@ -129,8 +130,8 @@ public final class SegmentFile implements Disk.File {
     }
 
     /**
-     * Whether the disk has lost something between these: it can't read it, or could not before something else was put back into the same block. No
-     * crash does that.
+     * Returns whether the disk has lost data in a range: a block is unreadable, or holds placeholder bytes because
+     * another part of it was repaired. A crash never causes this.
      */
     public boolean isLost(long from, long to) throws IOException {
         for (long at = from; at < to; at = endOfBlock(at)) {
@@ -141,7 +142,7 @@ public final class SegmentFile implements Disk.File {
         return isMadeUp(file, from);
     }
 
-    /** Whether what a frame would begin with is made up, and what was there has still to be put back. */
+    /** Returns whether a frame offset holds placeholder bytes, which means that the frame has not been repaired yet. */
     public static boolean isMadeUp(Disk.File file, long at) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(FrameHeader.ALIGNMENT);
         file.read(first, at);
@@ -152,7 +153,7 @@ public final class SegmentFile implements Disk.File {
         return isMadeUp;
     }
 
-    /** Of a block that can't be read no part can be written, only all of it: that is what a repair does. */
+    /** Writes data. An unreadable block can only be written as a whole, so a repair pads it with placeholder bytes. */
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
         if (position > file.size()) {
@@ -172,15 +173,15 @@ public final class SegmentFile implements Disk.File {
         file.write(whole, first);
     }
 
-    /** Where blocks begin that had to be made up so far. */
+    /** Returns the offsets of the blocks that have been read as placeholder bytes so far. */
     public List<Long> madeUp() {
         return List.copyOf(madeUp);
     }
 
     /**
-     * Has the disk put good blocks in the place of these, durably, if it still can't read them.
+     * Durably overwrites those of the given blocks that are still unreadable, so that the disk remaps them.
      *
-     * @param blocks that were made up while the file was examined, and nothing was missing
+     * @param blocks blocks that were unreadable during the scan but hold no missing data
      */
     public void makeGood(List<Long> blocks) throws IOException {
         for (long at : blocks) {
@@ -195,7 +196,9 @@ public final class SegmentFile implements Disk.File {
         }
     }
 
-    /** Writes what stands there once more, durably: it may be nowhere but in the system's cache, which calls it clean if the sync for it had failed. */
+    /**
+     * Rewrites and fsyncs a range. After a failed fsync, the data may exist only in the page cache, marked as clean.
+     */
     public void writeAgain(long from, long to) throws IOException {
         for (long at = from; at < to; at = endOfBlock(at)) {
             if (isReadable(at)) {
@@ -207,7 +210,7 @@ public final class SegmentFile implements Disk.File {
         file.sync();
     }
 
-    /** Makes a file that is cut off as large as it was, durably. */
+    /** Durably extends a truncated file to its original size. */
     public void lengthen() throws IOException {
         if (isCutOff()) {
             fillUpTo(bytes);
@@ -249,7 +252,7 @@ public final class SegmentFile implements Disk.File {
         file.close();
     }
 
-    /** Where a file would be. */
+    /** The empty stand-in for a lost file. */
     private record NoFile(Path path) implements Disk.File {
         @Override
         public int read(ByteBuffer target, long position) {
@@ -258,12 +261,13 @@ public final class SegmentFile implements Disk.File {
 
         @Override
         public void write(ByteBuffer source, long position) {
-            throw new IllegalStateException(path + " is lost: another file has to take its place.");
+            throw new IllegalStateException(path
+                    + " is lost and cannot be written; it must be replaced by a new file.");
         }
 
         @Override
         public void sync() {
-            // there is nothing
+            // there is no file
         }
 
         @Override
@@ -273,12 +277,12 @@ public final class SegmentFile implements Disk.File {
 
         @Override
         public void truncate(long size) {
-            // there is nothing
+            // there is no file
         }
 
         @Override
         public void close() {
-            // there is nothing
+            // there is no file
         }
     }
 }

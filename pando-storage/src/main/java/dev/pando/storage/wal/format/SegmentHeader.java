@@ -14,20 +14,20 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The block at the start of a segment. It is durable before the segment gets its name, so a segment without a valid
- * header is damaged, never half made.
+ * The header at the start of a segment. It is made durable before the segment gets its final name, so a segment without
+ * a valid header is corrupt, never partially created.
  *
- * <p>Says two things beside its fields: entries of earlier segments with an index of {@code firstIndex} or above are
- * cut; and all that earlier segments hold was durable before.
+ * <p>A header also implies two things: entries in earlier segments from {@code firstIndex} onwards are truncated, and
+ * all data in earlier segments was durable before the header was written.
  *
- * @param key group and salt
- * @param sequence of the segment, as in its name; grows from segment to segment, with gaps where some were dropped
- * @param segmentBytes size of the file
- * @param before where the log stood when the segment was made
+ * @param key the group and salt
+ * @param sequence the segment's number, as in its file name; increasing, with gaps where segments were deleted
+ * @param segmentBytes the size of the file
+ * @param before the end of the log when the segment was created
  * @param predecessor the newest earlier segment that still has entries
- * @param commitIndex known then to be committed; below {@code firstIndex}
- * @param configuration the latest configuration entry below {@code firstIndex}, kept here a second time so that it can
- *     be had back should it rot in its own place; null if there was none
+ * @param commitIndex the commit index known at the time of writing; below {@code firstIndex}
+ * @param configuration a copy of the latest configuration entry below {@code firstIndex}, so that it survives
+ *     corruption of the original; null if there was none
  */
 public record SegmentHeader(
         SegmentKey key,
@@ -44,7 +44,7 @@ public record SegmentHeader(
     private static final long MAGIC = 0x50414e444f4c4f47L; // "PANDOLOG"
     private static final int MAX_BYTES = LogEntry.HEADER_BYTES + LogEntry.MAX_PAYLOAD_BYTES + 2 * BLOCK_BYTES;
 
-    // Where the fields are. The first four stay where they are in every future format.
+    // Field offsets. The first four fields keep their offsets in every future format.
     private static final int FORMAT_AT = 8;
     private static final int LENGTH_AT = 12;
     private static final int CRC_AT = 16;
@@ -61,26 +61,26 @@ public record SegmentHeader(
     private static final int COMMIT_AT = 96;
     private static final int PREDECESSOR_CRC_AT = 104;
 
-    /** 0, unless the header was made anew: see {@link #encodeAnew}. */
+    /** Zero unless the header was rebuilt; see {@link #encodeAnew}. */
     private static final int FREE_AT = 108;
 
     private static final int CONFIGURATION_AT = 112;
 
     /**
-     * An earlier segment, as its successor remembers it.
+     * An earlier segment, as recorded in its successor's header.
      *
-     * @param sequence 0 for none
-     * @param end where its last frame ends
-     * @param crc of its last frame, or of its header if it has no frame
+     * @param sequence its sequence number; 0 for none
+     * @param end the offset at which its last frame ends
+     * @param crc the checksum of its last frame, or of its header if it has no frames
      */
     public record Predecessor(long sequence, long end, int crc) {
         public static final Predecessor NONE = new Predecessor(0, 0, 0);
     }
 
-    /** A header as it stands in a file. */
+    /** A header read from a file, with its encoded length and checksum. */
     public record Found(SegmentHeader header, int length, int crc) {}
 
-    /** Of the segment with which a log begins anew after a snapshot. */
+    /** Returns the header of the first segment after the log is reset to a snapshot. */
     public static SegmentHeader after(SnapshotPoint point, SegmentKey key, long sequence, long segmentBytes) {
         return new SegmentHeader(
                 key,
@@ -93,8 +93,8 @@ public record SegmentHeader(
     }
 
     /**
-     * An entry that stands for a snapshot's configuration, null if it has none. Index and configuration are those of the entry
-     * that there was; term and time, which nobody asks for, the point's.
+     * Builds a log entry for a snapshot's configuration; null if the snapshot has none. The index and configuration are
+     * those of the original entry. The term and time, which are never used, are those of the snapshot.
      */
     public static @Nullable LogEntry configurationOf(SnapshotPoint point, long group) {
         long index = point.configuration().index();
@@ -104,17 +104,17 @@ public record SegmentHeader(
                 : LogEntry.encode(group, index, point.term(), point.timeMs(), Proposal.configuration(encoded));
     }
 
-    /** The first index that may be in the segment. */
+    /** Returns the first index that the segment can hold. */
     public long firstIndex() {
         return before.index() + 1;
     }
 
-    /** The header as it is kept in memory. */
+    /** Returns the header as it is kept in memory. */
     public SegmentHeader withoutConfiguration() {
         return withConfiguration(null);
     }
 
-    /** The same, in a file of this size. */
+    /** Returns a copy with another file size. */
     public SegmentHeader withBytes(long bytes) {
         return new SegmentHeader(key, sequence, bytes, before, predecessor, commitIndex, configuration);
     }
@@ -123,7 +123,7 @@ public record SegmentHeader(
         return new SegmentHeader(key, sequence, segmentBytes, before, predecessor, commitIndex, latest);
     }
 
-    /** Bytes that the header takes: where the first frame begins. */
+    /** Returns the header's encoded size, which is the offset of the first frame. */
     public int length() {
         return lengthWith(configuration);
     }
@@ -133,17 +133,18 @@ public record SegmentHeader(
         return (bytes + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
     }
 
-    /** The header's bytes. */
+    /** Encodes the header. */
     public ByteBuffer encode() {
         ByteBuffer out = encode(length());
         return out.putInt(CRC_AT, crcOf(out));
     }
 
     /**
-     * In the place of a header that was damaged, with frames behind it that go on from its checksum.
+     * Encodes a replacement for a corrupt header. Sets a spare field so that the checksum equals the original one,
+     * which the existing frames chain to.
      *
-     * @param length that it had; without the configuration if there is no room for that
-     * @param crc what the first frame repeats
+     * @param length the original header's length; the configuration is omitted if it does not fit
+     * @param crc the checksum that the first frame chains to
      */
     public ByteBuffer encodeAnew(int length, int crc) {
         ByteBuffer out = (length() <= length ? this : withoutConfiguration()).encode(length);
@@ -169,12 +170,12 @@ public record SegmentHeader(
         return out;
     }
 
-    /** The checksum in an encoded header. */
+    /** Returns the checksum stored in an encoded header. */
     public static int crcIn(ByteBuffer encoded) {
         return encoded.getInt(CRC_AT);
     }
 
-    /** The salt in a file's header, be it damaged. */
+    /** Returns the salt stored in a file's header, without verifying the header. */
     public static long saltIn(Disk.File file) throws IOException {
         ByteBuffer salt = ByteBuffer.allocate(Long.BYTES);
         file.read(salt, SALT_AT);
@@ -190,10 +191,10 @@ public record SegmentHeader(
     }
 
     /**
-     * Reads a segment's header.
+     * Reads a segment's header, and checks that the file has its full size.
      *
-     * @throws CorruptLogException if it is damaged, or not what its name and folder say
-     * @throws StorageException if it is of a newer format
+     * @throws CorruptLogException if the header is corrupt or the file is truncated
+     * @throws StorageException if the segment has a newer format, or does not match its name or group
      */
     public static Found read(Disk.File file, Path path, long group, long sequence) throws IOException {
         Found found = readOfAny(file, path, group, sequence);
@@ -201,20 +202,20 @@ public record SegmentHeader(
         long expected = found.header().segmentBytes();
         if (size < expected) {
             throw new CorruptLogException(
-                    path, size, 0, "the file ends there and should have " + expected + " bytes: it was cut off.");
+                    path, size, 0, "the file is truncated at this offset; it should have " + expected + " bytes.");
         }
         return found;
     }
 
-    /** The same, be the file cut off behind it or not. */
+    /** Like {@link #read}, but accepts a file that is truncated after the header. */
     public static Found readOfAny(Disk.File file, Path path, long group, long sequence) throws IOException {
         long size = file.size();
         ByteBuffer start = ByteBuffer.allocate(BLOCK_BYTES);
         if (file.read(start, 0) < BLOCK_BYTES) {
-            throw damaged(path, "the file ends after " + size + " bytes, within its header.");
+            throw damaged(path, "the file ends after " + size + " bytes, inside its header.");
         }
         if (start.getLong(0) != MAGIC) {
-            throw damaged(path, "it does not begin as a segment of a log does.");
+            throw damaged(path, "the file does not start with the magic number of a log segment.");
         }
         int format = start.getInt(FORMAT_AT);
         int length = start.getInt(LENGTH_AT);
@@ -225,10 +226,10 @@ public record SegmentHeader(
             file.read(whole, 0);
         }
         if (!plausible || whole.getInt(CRC_AT) != crcOf(whole)) {
-            if (plausible) { // no version writes another length
+            if (plausible) { // every format version uses such a length
                 checkIsOfNoOther(format, whole, path);
             }
-            throw damaged(path, "the checksum of the segment's header is wrong.");
+            throw damaged(path, "the checksum of the segment header is wrong.");
         }
         if (format != FORMAT) {
             throw new UnknownFormatException(path, Integer.toUnsignedString(format), FORMAT);
@@ -239,9 +240,10 @@ public record SegmentHeader(
     }
 
     /**
-     * Reads a header in which a single bit has flipped: no other one makes the checksum right. Null if more is damaged.
+     * Reads a header with a single flipped bit, which the checksum identifies uniquely. Returns null for worse
+     * corruption.
      *
-     * @throws StorageException if it is another group's or segment's
+     * @throws StorageException if the header belongs to another group or segment
      */
     public static @Nullable Found readCorrected(Disk.File file, Path path, long group, long sequence)
             throws IOException {
@@ -251,7 +253,7 @@ public record SegmentHeader(
         }
         boolean isHeader = start.getLong(0) == MAGIC
                 && start.getInt(FORMAT_AT) == FORMAT
-                && start.getInt(LENGTH_AT) == BLOCK_BYTES; // larger ones are rare
+                && start.getInt(LENGTH_AT) == BLOCK_BYTES; // larger headers are rare
         if (!isHeader) {
             return null;
         }
@@ -281,11 +283,14 @@ public record SegmentHeader(
         bytes.put(at, (byte) (bytes.get(at) ^ (1 << (bit % Byte.SIZE))));
     }
 
-    /** What this version does not know it must not mend either. But the number itself may be what is damaged. */
+    /**
+     * Rejects a corrupt header of a newer format, which this version must not repair, unless the format field itself is
+     * what is corrupt.
+     */
     private static void checkIsOfNoOther(int format, ByteBuffer damaged, Path path) throws UnknownFormatException {
         boolean isThisOne = damaged.getInt(CRC_AT) == crcOf(damaged.putInt(FORMAT_AT, FORMAT));
         if (Integer.compareUnsigned(format, FORMAT) > 0 && !isThisOne) {
-            throw new UnknownFormatException(path, Integer.toUnsignedString(format) + ", and damaged", FORMAT);
+            throw new UnknownFormatException(path, Integer.toUnsignedString(format) + " (and a corrupt header)", FORMAT);
         }
     }
 
@@ -309,14 +314,14 @@ public record SegmentHeader(
             return null;
         }
         if (length < 0 || length > in.capacity() - CONFIGURATION_AT) {
-            throw damaged(path, "the configuration in the segment's header is longer than the header.");
+            throw damaged(path, "the configuration in the segment header is longer than the header.");
         }
         byte[] record = new byte[length];
         in.get(CONFIGURATION_AT, record);
         try {
             return LogEntry.decode(group, record, 0, length);
         } catch (InvalidEntryException e) {
-            throw damaged(path, "the configuration in the segment's header is not valid: " + e.getMessage());
+            throw damaged(path, "the configuration in the segment header is invalid: " + e.getMessage());
         }
     }
 
@@ -327,7 +332,8 @@ public record SegmentHeader(
         }
         if (sequence != expectedSequence) {
             throw new StorageException(
-                    "%s was written as segment %016x: the file was renamed or put in the wrong place."
+                    ("%s contains segment %016x, which does not match its name: the file was renamed or"
+                            + " misplaced.")
                             .formatted(path, sequence));
         }
     }

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a segment's live entries are: a point every 32 KiB or so. A point holds from its index up to the next point's,
- * and a cut always makes a new one, so that an index leads to the newest copy of its entry and never to one that was
- * cut. Also the segment's terms and configuration entries. Not thread-safe.
+ * A sparse index of a segment's live entries, with an index point about every 32 KiB. A point covers the entries up to
+ * the next point. A truncation always starts a new point, so a lookup finds the newest copy of an entry and never a
+ * truncated one. Also records the segment's terms and configuration entries. Not thread-safe.
  */
 public final class SegmentIndex {
-    /** How far apart points are, at least: what a read has to skip is at most this and a frame. */
+    /** The normal distance between points. A read skips at most this many bytes plus one frame. */
     public static final int INTERVAL_BYTES = 32 << 10;
 
     private final LongList indexes = new LongList();
@@ -17,37 +17,37 @@ public final class SegmentIndex {
     private final TermIndex runs = new TermIndex();
     private final List<Place> configurations = new ArrayList<>();
 
-    /** Where the log ends, as far as this segment and those before it go. */
+    /** The end of the log, considering this segment and earlier ones. */
     private LogEnd end;
 
-    /** Where the last frame ends. */
+    /** The offset at which the last frame ends. */
     private long endOffset;
 
     private boolean pointDue = true;
 
-    /** An index and the offset of the frame that its entry is in. */
+    /** An entry's index and the offset of the frame that holds it. */
     public record Place(long index, long offset) {}
 
     /**
-     * Where to look for entries.
+     * The range of the file to read for a lookup.
      *
-     * @param offset of the first frame to read
-     * @param endOffset where the last frame to read ends
-     * @param limitIndex entries from this one on are to be looked for elsewhere
+     * @param offset the offset of the first frame to read
+     * @param endOffset the offset at which the last frame to read ends
+     * @param limitIndex entries from this index onwards need another lookup
      */
     public record Span(long offset, long endOffset, long limitIndex) {}
 
-    /** @param before the log's end before the segment's first frame */
+    /** @param before the end of the log before the segment's first frame */
     public SegmentIndex(LogEnd before, long firstFrameOffset) {
         this.end = before;
         this.endOffset = firstFrameOffset;
     }
 
     /**
-     * Takes note of a frame.
+     * Adds a frame to the index.
      *
-     * @param after where the log ends with it
-     * @param configurationIndexes entries of the frame that are configurations
+     * @param after the end of the log after the frame
+     * @param configurationIndexes the indexes of the frame's configuration entries
      */
     public void apply(FrameHeader frame, long offset, LogEnd after, List<Long> configurationIndexes) {
         if (frame.firstIndex() <= end.index()) {
@@ -78,7 +78,7 @@ public final class SegmentIndex {
         return frame.length() > FrameHeader.MAX_SHARED_BYTES;
     }
 
-    /** The next frame with entries begins a point of its own. */
+    /** Makes the next frame with entries start a new point. */
     void startPoint() {
         pointDue = true;
     }
@@ -97,16 +97,16 @@ public final class SegmentIndex {
         configurations.add(new Place(index, offset));
     }
 
-    /** The end is what a sidecar says rather than what was applied. */
+    /** Sets the end from an index file, instead of deriving it from frames. */
     void endAt(LogEnd newEnd, long newEndOffset) {
         end = newEnd;
         endOffset = newEndOffset;
     }
 
     /**
-     * Where an entry is that this segment has.
+     * Returns the range to read for an entry that this segment holds.
      *
-     * @param limitIndex entries from this one on are dead
+     * @param limitIndex entries from this index onwards are no longer live
      */
     public Span span(long index, long limitIndex) {
         int point = indexes.floor(index);

@@ -1,9 +1,9 @@
 package dev.pando.storage.wal.format;
 
 /**
- * What the checksums of a segment's frames start from, so that bytes of another group, file or time never pass.
+ * The seed of a segment's frame checksums, so that bytes from another group, file or earlier write never verify.
  *
  * @param group the group that the log belongs to
- * @param salt drawn anew for each segment; never leaves the disk, so that no payload can pass for a frame
+ * @param salt generated randomly for each segment. It never leaves the disk, so no payload can imitate a frame
  */
 public record SegmentKey(long group, long salt) {}

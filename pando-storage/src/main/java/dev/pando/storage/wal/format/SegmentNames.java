@@ -3,7 +3,7 @@ package dev.pando.storage.wal.format;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The names of a log's files. */
+/** The file names in a log's directory. */
 public final class SegmentNames {
     private static final String LOG = ".log";
     private static final String SIDECAR = ".idx";
@@ -21,7 +21,7 @@ public final class SegmentNames {
         return log.resolveSibling(name.substring(0, DIGITS) + SIDECAR);
     }
 
-    /** A file that gets its real name once it is complete. Whoever finds one at a start deletes it. */
+    /** Returns a temporary name, used until the file is complete. Start-up deletes such files. */
     public static Path unfinished(Path directory, String what) {
         return directory.resolve(what + UNFINISHED);
     }
@@ -30,12 +30,12 @@ public final class SegmentNames {
         return name.endsWith(UNFINISHED);
     }
 
-    /** Whether this is a segment or the sidecar of one. */
+    /** Returns whether a name is that of a segment or of an index file. */
     public static boolean isSegment(String name) {
         return isNumbered(name, LOG) || isNumbered(name, SIDECAR);
     }
 
-    /** The sequence numbers of the segments among these names, ascending if the names are sorted. */
+    /** Returns the sequence numbers of the segments among the names; ascending if the names are sorted. */
     public static List<Long> sequences(List<String> names) {
         return names.stream()
                 .filter(name -> isNumbered(name, LOG))

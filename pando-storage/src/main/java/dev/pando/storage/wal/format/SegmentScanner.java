@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Follows a segment's frames from its header on, verifying everything, as far as they go. */
+/** Scans and verifies a segment's frames from the start, up to the first invalid frame or the limit. */
 public final class SegmentScanner {
     private static final int WINDOW_BYTES = 1 << 20;
 
@@ -26,15 +26,15 @@ public final class SegmentScanner {
     private long voteVersion;
     private long durableUpTo;
 
-    /** The first entry of the log, as far as it was read, that a newer version wrote; null if there is none, or it was cut. */
+    /** The first entry found that a newer version wrote; null if there is none, or it was later truncated. */
     private @Nullable BadFrameException newer;
 
-    /** @param limit where the bytes that may be read end */
+    /** @param limit the file offset at which reading stops */
     public SegmentScanner(Disk.File file, SegmentHeader header, long firstFrame, int headerCrc, long limit) {
         this(file, header, firstFrame, headerCrc, limit, WINDOW_BYTES);
     }
 
-    /** @param windowBytes how much is read at once */
+    /** @param windowBytes how much to read at once */
     public SegmentScanner(
             Disk.File file, SegmentHeader header, long firstFrame, int headerCrc, long limit, int windowBytes) {
         this.limit = limit;
@@ -47,16 +47,16 @@ public final class SegmentScanner {
     }
 
     /**
-     * What a segment holds.
+     * The result of a scan.
      *
-     * @param index of what was found
-     * @param lastCrc of the last good frame, or of the header
-     * @param commitIndex the newest that the segment knows of
-     * @param voteVersion the newest that a frame has seen, 0 for none
-     * @param durableUpTo below this everything is known to have been synced
-     * @param lastBlock what stands in the block where the last good frame ends
-     * @param mended frames that stand for others
-     * @param problem why the scan ended, null if it reached the limit
+     * @param index the index of the valid frames
+     * @param lastCrc the checksum of the last valid frame, or of the header
+     * @param commitIndex the highest commit index recorded in the segment
+     * @param voteVersion the highest vote file version recorded in a frame; 0 for none
+     * @param durableUpTo the offset below which everything is known to have been fsynced
+     * @param lastBlock the content of the block in which the last valid frame ends
+     * @param mended the extents of the repair frames
+     * @param problem why the scan stopped; null if it reached the limit
      */
     public record Result(
             SegmentIndex index,
@@ -68,7 +68,7 @@ public final class SegmentScanner {
             List<Extent> mended,
             @Nullable BadFrameException problem) {
 
-        /** Where the frame begins in which a frame once began: another one may stand in its place. */
+        /** Maps a former frame boundary to the start of the repair frame that now covers it, if any. */
         public long startOfFrame(long offset) {
             for (Extent extent : mended) {
                 if (extent.offset() < offset && offset < extent.end()) {
@@ -79,10 +79,10 @@ public final class SegmentScanner {
         }
     }
 
-    /** Where a frame is. */
+    /** The byte range of a frame. */
     record Extent(long offset, long end) {}
 
-    /** @param limit where the bytes that may be read end */
+    /** @param limit the file offset at which reading stops */
     public static Result scan(Disk.File file, SegmentHeader header, long firstFrame, int headerCrc, long limit)
             throws IOException {
         SegmentScanner scan = new SegmentScanner(file, header, firstFrame, headerCrc, limit);
@@ -99,20 +99,21 @@ public final class SegmentScanner {
     }
 
     /**
-     * Goes on from where it is. Why it ended, null if it reached the limit.
+     * Continues the scan. Returns why it stopped, or null if it reached the limit.
      *
-     * @throws UnknownFormatException if the log has an entry that a newer version wrote: it is not to be taken for damage, and cut
+     * @throws UnknownFormatException if the log has an entry that a newer version wrote, which must not be mistaken for
+     *     corruption and truncated
      */
     public @Nullable BadFrameException run() throws IOException {
         BadFrameException problem = run(limit);
         if (newer != null) {
-            throw new UnknownFormatException("Entry " + newer.index() + " of the log can't be read. " + newer.what()
-                    + " Start that version of Pando, or a newer one.");
+            throw new UnknownFormatException("Entry " + newer.index() + " of the log cannot be read. " + newer.what()
+                    + " Run the version of Pando that wrote it, or a newer one.");
         }
         return problem;
     }
 
-    /** No further than to the first frame that begins at {@code until} or behind it. Why it ended before, null if it did not. */
+    /** Scans up to the first frame that starts at or after {@code until}. Returns why it stopped earlier, or null. */
     public @Nullable BadFrameException run(long until) throws IOException {
         try {
             while (cursor.position() < Math.min(until, limit)) {
@@ -125,12 +126,12 @@ public final class SegmentScanner {
     }
 
     /**
-     * Goes on behind what can't be read, as if it were a frame.
+     * Skips a corrupt range, indexing it as if it were one frame.
      *
-     * @param standIn what the frame would say
-     * @param crc what the next frame repeats
-     * @param after where the log ends with it
-     * @param configurationIndexes of those of its entries that can be read and are configurations
+     * @param standIn the header that such a frame would have
+     * @param crc the checksum that the next frame chains to
+     * @param after the end of the log after the range
+     * @param configurationIndexes the indexes of the readable configuration entries in the range
      */
     public void passOver(FrameHeader standIn, int crc, LogEnd after, List<Long> configurationIndexes) {
         index.startPoint();
@@ -141,22 +142,22 @@ public final class SegmentScanner {
         cursor.moveTo(index.endOffset());
     }
 
-    /** What was found so far. */
+    /** Returns the index of the frames scanned so far. */
     public SegmentIndex index() {
         return index;
     }
 
-    /** Of the last frame, or of the header. */
+    /** Returns the checksum of the last frame, or of the header. */
     public int lastCrc() {
         return lastCrc;
     }
 
-    /** The newest that a good frame has seen, 0 for none. */
+    /** Returns the highest vote file version recorded in a valid frame; 0 for none. */
     public long voteVersion() {
         return voteVersion;
     }
 
-    /** The newest that is known of. */
+    /** Returns the highest commit index seen. */
     public long commitIndex() {
         return commitIndex;
     }
@@ -181,7 +182,7 @@ public final class SegmentScanner {
         }
     }
 
-    /** All entries, where none is of a newer version; the first that is one is remembered. */
+    /** Returns the frame's entries, except those written by a newer version, and remembers the first of those. */
     private List<LogEntry> knownEntries(Frame frame) throws BadFrameException {
         try {
             return frame.entries();
@@ -211,7 +212,8 @@ public final class SegmentScanner {
         }
         return header.count() == 0
                 ? header.before()
-                // Of a newer version. Its time is of no use: either it is cut yet, or the log is refused.
+                // A newer version wrote the last entry. Its time does not matter: it is either truncated later, or the
+                // log is rejected.
                 : new LogEnd(
                         header.lastIndexAfter(), header.term(), header.before().timeMs());
     }
@@ -219,7 +221,7 @@ public final class SegmentScanner {
     private void checkFollows(Frame frame) throws BadFrameException {
         FrameHeader header = frame.header();
         if (header.previousCrc() != lastCrc) {
-            throw new BadFrameException(frame.offset(), 0, "the frame does not continue the one before it.");
+            throw new BadFrameException(frame.offset(), 0, "the frame does not chain to the previous frame.");
         }
         boolean fits =
                 switch (header.type()) {
@@ -230,7 +232,8 @@ public final class SegmentScanner {
         boolean commits = header.commitIndex() <= header.lastIndexAfter();
         if (!fits || !commits || header.syncMark() > frame.offset()) {
             throw new BadFrameException(
-                    frame.offset(), 0, "the frame does not fit the log, whose last index is " + end.index() + ".");
+                    frame.offset(), 0, "the frame is inconsistent with the log, whose last index is " + end.index()
+                            + ".");
         }
     }
 

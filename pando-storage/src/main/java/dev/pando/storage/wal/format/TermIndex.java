@@ -4,13 +4,16 @@ import dev.pando.core.TermRun;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The terms of a stretch of the log: grows with the number of terms, not of entries. Thread-safe. */
+/**
+ * Maps the indexes of a range of the log to their terms. Its size grows with the number of terms, not entries.
+ * Thread-safe.
+ */
 public final class TermIndex {
     private final List<TermRun> runs = new ArrayList<>();
     private long baseIndex;
     private long baseTerm;
 
-    /** Forgets this entry and those before it, but for its term. */
+    /** Removes an entry and all earlier ones, keeping only that entry's term. */
     public synchronized void beginAfter(long index, long term) {
         baseIndex = index;
         baseTerm = term;
@@ -22,13 +25,13 @@ public final class TermIndex {
         }
     }
 
-    /** Forgets everything: nothing is known but that entry's term. */
+    /** Removes everything, keeping only the term of the given entry. */
     public synchronized void restartAfter(long index, long term) {
         runs.clear();
         beginAfter(index, term);
     }
 
-    /** Entries from this index on, up to the next call, have this term. */
+    /** Records the term of the entries from an index onwards. */
     public synchronized void append(long firstIndex, long term) {
         cut(firstIndex);
         if (runs.isEmpty() || last().term() != term) {
@@ -36,14 +39,14 @@ public final class TermIndex {
         }
     }
 
-    /** Forgets entries from this index on. */
+    /** Removes the entries from an index onwards. */
     public synchronized void cut(long fromIndex) {
         while (!runs.isEmpty() && last().firstIndex() >= fromIndex) {
             runs.remove(runs.size() - 1);
         }
     }
 
-    /** The term of an entry that is in this stretch or right before it; 0 if the stretch begins later. */
+    /** Returns the term of an entry in the range or just before it; 0 for an earlier entry. */
     public synchronized long termAt(long index) {
         if (index == baseIndex) {
             return baseTerm;

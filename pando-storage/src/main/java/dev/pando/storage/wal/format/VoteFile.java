@@ -17,17 +17,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Term and vote (figure 3.1: currentTerm, votedFor), in a file of their own that nothing which cuts the log can touch.
+ * Stores the term and vote (currentTerm and votedFor in figure 3.1) in a separate file, which log truncation cannot
+ * affect.
  *
- * <p>Two slots are written in turn, so that a crash while one is written leaves the other. Each slot is kept in two
- * copies: were there one, a slot that rots after its sync would look just like one that was torn before, the older slot
- * would be taken, and the member could vote twice in a term. With two, a single damaged block loses nothing. They are synced
- * one after the other, so that a crash tears one at the most: where both are damaged the newest term and vote may be lost.
+ * <p>Two slots are written alternately, so a crash during a write leaves the other slot intact. Each slot has two
+ * copies. With only one, a slot corrupted after its fsync would look like a slot torn before it; the older slot would
+ * be used, and the member could vote twice in a term. With two, a single corrupt block loses nothing. The copies are
+ * fsynced one after the other, so a crash tears at most one. If both are corrupt, the latest term and vote may be lost.
  *
- * <p>Each time it also says up to where the log is durable then: were that only said in the log, right behind what it is
- * said of, one damaged block could take both.
+ * <p>Each write also records how far the log is durable. If that were recorded only in the log, next to the data that
+ * it describes, one corrupt block could destroy both.
  *
- * <p>Never takes more room than it has from the start, so a full disk can't keep a member from voting.
+ * <p>The file never grows, so a full disk cannot stop a member from voting.
  *
  * <p>Written by the log writer; not thread-safe.
  */
@@ -57,7 +58,7 @@ public final class VoteFile implements AutoCloseable {
     private final long group;
     private Version current;
 
-    /** One state of the file. Versions grow by one with each save. */
+    /** One version of the file's content. The number grows by one with each write. */
     public record Version(long number, HardState state, LogPosition log) {}
 
     private VoteFile(Disk.File file, Path path, long group, Version current) {
@@ -71,12 +72,12 @@ public final class VoteFile implements AutoCloseable {
         return directory.resolve(NAME);
     }
 
-    /** Creates the file, complete and durable, and opens it. */
+    /** Durably creates the file with the initial state, and opens it. */
     public static VoteFile create(Disk disk, Path directory, long group) throws IOException {
         return create(disk, directory, group, new Version(0, HardState.INITIAL, LogPosition.NONE));
     }
 
-    /** The same in the place of one that is of no use any more. */
+    /** Durably creates the file with a given state, replacing any unusable one, and opens it. */
     public static VoteFile create(Disk disk, Path directory, long group, Version first) throws IOException {
         Path path = in(directory);
         Path unfinished = directory.resolve(NAME + ".new");
@@ -96,17 +97,17 @@ public final class VoteFile implements AutoCloseable {
     }
 
     /**
-     * Reads the newest state. {@link #renew} must be called before anything relies on it.
+     * Opens the file and reads the latest state. Call {@link #renew} before relying on that state.
      *
-     * @throws LostVoteException if the newest state is lost, or may be
-     * @throws StorageException if it is of a newer format, or another group's
+     * @throws LostVoteException if the latest state is or may be lost
+     * @throws StorageException if the file has a newer format or belongs to another group
      */
     public static VoteFile open(Disk disk, Path path, long group, Notices notices) throws IOException {
         Disk.File file;
         try {
             file = disk.open(path);
         } catch (NoSuchFileException e) {
-            throw new LostVoteException(path, "the file with term and vote is missing.");
+            throw new LostVoteException(path, "the vote file, which holds the term and vote, is missing.");
         }
         try {
             return new VoteFile(file, path, group, newest(file, path, group, notices));
@@ -120,8 +121,8 @@ public final class VoteFile implements AutoCloseable {
         Copies found = copies(file, path, group, notices);
         if (found.damaged() > 0) {
             notices.warn(
-                    "{} of {} copies of term and vote in {} are damaged: by a crash while they were written, or by the disk."
-                            + " Going on with version {}, term {}.",
+                    "{} of {} copies of the term and vote in {} are corrupt, because of a crash during"
+                            + " a write or a disk fault. Continuing with version {}, term {}.",
                     found.damaged(),
                     BLOCKS,
                     path,
@@ -131,10 +132,10 @@ public final class VoteFile implements AutoCloseable {
         return found.newest();
     }
 
-    /** What the file holds: the newest state, and how many of its blocks are damaged. */
+    /** The file's latest state, and the number of corrupt blocks. */
     public record Copies(Version newest, int damaged) {}
 
-    /** @throws LostVoteException if nothing is left of a slot: it may have been the newest */
+    /** @throws LostVoteException if both copies of a slot are corrupt, since that slot may have been the latest */
     public static Copies copies(Disk.File file, Path path, long group, Notices notices) throws IOException {
         List<Version> valid = new ArrayList<>();
         ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
@@ -146,20 +147,21 @@ public final class VoteFile implements AutoCloseable {
         }
         Version newest = valid.stream()
                 .max((a, b) -> Long.compare(a.number(), b.number()))
-                .orElseThrow(() -> new LostVoteException(path, "no copy of term and vote is intact."));
+                .orElseThrow(() -> new LostVoteException(path, "no copy of the term and vote is intact."));
         if (valid.stream().allMatch(version -> (version.number() - newest.number()) % SLOTS == 0)) {
             throw new LostVoteException(
-                    path, "both copies of one of its two states are damaged, and that may have been the newest.");
+                    path, "both copies of one of the vote file's two slots are corrupt, and that slot may"
+                            + " have held the latest term and vote.");
         }
         return new Copies(newest, BLOCKS - valid.size());
     }
 
-    /** A block that the disk can't read is damaged like any other. */
+    /** Reads a block. An unreadable block counts as corrupt. */
     private static boolean isRead(Disk.File file, ByteBuffer block, int number, Notices notices) {
         try {
             return file.read(block, (long) number * BLOCK_BYTES) == BLOCK_BYTES;
         } catch (IOException e) {
-            notices.warn("The disk can't read copy {} of term and vote: {}", number, e.toString());
+            notices.warn("The disk returned a read error for copy {} of the term and vote: {}", number, e.toString());
             return false;
         }
     }
@@ -173,19 +175,20 @@ public final class VoteFile implements AutoCloseable {
     }
 
     /**
-     * Term and vote are durable before anything is written in their term, so the log is never ahead of them.
+     * Checks that the log is not ahead of this file. It never can be, because term and vote are durable before any
+     * entry of that term is written.
      *
-     * @param term of the newest entry
-     * @param seen the newest version that the log has seen
-     * @throws LostVoteException if the newest version is lost
+     * @param term the term of the newest entry
+     * @param seen the highest vote file version recorded in the log
+     * @throws LostVoteException if the latest version is lost
      */
     public void checkKnows(long term, long seen) throws LostVoteException {
         if (current.state().term() < term || current.number() < seen) {
             throw new LostVoteException(
                     path,
-                    "it holds term " + current.state().term() + " (version " + current.number()
+                    "the vote file holds term " + current.state().term() + " (version " + current.number()
                             + "), but the log was written in term " + term + " (version " + seen
-                            + ") or later: the newest term and vote are lost.");
+                            + ") or later: the latest term and vote are lost.");
         }
     }
 
@@ -194,14 +197,14 @@ public final class VoteFile implements AutoCloseable {
         checkKnows(newest.index().end().term(), newest.voteVersion());
     }
 
-    /** Up to where the log was known to be durable when the file was last written. */
+    /** Returns how far the log was known to be durable when the file was last written. */
     public LogPosition log() {
         return current.log();
     }
 
     /**
-     * Writes term and vote once more, and syncs. At a start: what the file says after a failed sync, or after the process
-     * was killed, may never have reached the disk; and a damaged copy is replaced.
+     * Rewrites and fsyncs the current term and vote. Needed at start-up, because after a failed fsync or a killed
+     * process the content may never have reached the disk. Also overwrites a corrupt copy.
      *
      * @param log how far the log is durable
      */
@@ -210,19 +213,20 @@ public final class VoteFile implements AutoCloseable {
     }
 
     /**
-     * Makes a new state durable. Two syncs.
+     * Makes a new state durable, using two fsyncs.
      *
      * @param log how far the log is durable
      */
     public void save(HardState state, LogPosition log) throws IOException {
         if (isBehind(state)) {
             throw new IllegalArgumentException(
-                    "Term and vote must not go back: from " + current.state() + " to " + state);
+                    "The term must not decrease, nor the vote change within a term: from " + current.state() + " to "
+                            + state);
         }
         write(state, log);
     }
 
-    /** Whether this state would be a step back: a lower term, or another vote in the same term. */
+    /** Returns whether a state would be a regression: a lower term, or a different vote in the same term. */
     public boolean isBehind(HardState state) {
         HardState now = current.state();
         return state.term() < now.term()

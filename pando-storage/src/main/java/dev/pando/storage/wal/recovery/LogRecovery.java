@@ -32,8 +32,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what a log holds. Follows the segments from the newest back to the oldest, then reads what is known of each
- * from its sidecar, and all of the newest. Changes nothing on disk.
+ * Determines a log's contents at start-up. Follows the segment headers from the newest to the oldest, then reads each
+ * sealed segment's index file and scans the whole newest segment. Changes nothing on disk.
  */
 public final class LogRecovery {
     private static final int CONFIGURATION_WINDOW_BYTES = 4096;
@@ -61,15 +61,15 @@ public final class LogRecovery {
     }
 
     /**
-     * What was found.
+     * The recovered log.
      *
-     * @param sealed ascending
-     * @param activePath of the newest segment
-     * @param active header of the newest segment
-     * @param tail what the newest segment holds, and what is to be mended there
-     * @param base where the log stood before the first entry that is stored
-     * @param runs of the whole log
-     * @param configurations of the whole log, by index, and before them the latest up to the base if there is one
+     * @param sealed the sealed segments, oldest first
+     * @param activePath the newest segment's file
+     * @param active the newest segment's header
+     * @param tail the newest segment's contents, including any torn write
+     * @param base the end of the log before the first stored entry
+     * @param runs the terms of the whole log
+     * @param configurations the log's configuration entries by index, preceded by the latest one up to the base, if any
      */
     public record Found(
             List<SealedSegment> sealed,
@@ -80,7 +80,9 @@ public final class LogRecovery {
             TermIndex runs,
             NavigableMap<Long, LogEntry> configurations) {
 
-        /** Whether a snapshot's last entry is not here: the log ends before it, or has another one in its place. */
+        /**
+         * Returns whether the log lacks a snapshot's last entry: it ends earlier, or has another term at that index.
+         */
         public boolean lacks(SnapshotPoint point) {
             return point.index() > end().index() || runs.termAt(point.index()) != point.term();
         }
@@ -93,11 +95,11 @@ public final class LogRecovery {
     /**
      * Reads a log.
      *
-     * @param sequences of its segments, ascending, at least one
-     * @param durable the log is known to have been durable up to here
-     * @param snapshots may stand for what is missing at the log's beginning
-     * @param onRebuilt told of indexes that were missing
-     * @throws CorruptLogException if anything that was durable is damaged or missing
+     * @param sequences the segments' sequence numbers, ascending; at least one
+     * @param durable how far the log is known to have been durable
+     * @param snapshots may cover entries that are missing from the start of the log
+     * @param onRebuilt called with each segment index that had to be rebuilt
+     * @throws CorruptLogException if durable data is corrupt or missing
      */
     public static Found read(
             Disk disk,
@@ -112,10 +114,10 @@ public final class LogRecovery {
     }
 
     /**
-     * A log's segments as their headers describe them, oldest first; nothing else of them was read.
+     * A log's segments, oldest first, as described by their headers alone.
      *
-     * @param headers of all of them
-     * @param sealed all but the newest
+     * @param headers the headers of all segments
+     * @param sealed all segments but the newest
      */
     public record Outline(List<SegmentHeader.Found> headers, List<SealedSegment> sealed) {
         SegmentHeader.Found newest() {
@@ -124,9 +126,9 @@ public final class LogRecovery {
     }
 
     /**
-     * The same for a log that is repaired: some of the headers may not be on disk.
+     * Builds the outline of a log under repair, from headers that may not all be on disk.
      *
-     * @throws CorruptLogException if they don't fit each other
+     * @throws CorruptLogException if the headers are inconsistent
      */
     public static Outline outline(
             Disk disk, Path directory, long group, List<SegmentHeader.Found> headers, FileSnapshotStore snapshots)
@@ -138,7 +140,7 @@ public final class LogRecovery {
         if (sequences.get(sequences.size() - 1) < durable.sequence()) {
             throw CorruptLogException.missing(
                     SegmentNames.log(directory, durable.sequence()),
-                    "the file is missing; the one with term and vote says that the log had come to it.");
+                    "the file is missing, although the vote file records that the log reached this" + " segment.");
         }
         return outline(List.copyOf(followBack(sequences)));
     }
@@ -156,7 +158,7 @@ public final class LogRecovery {
         if (oldest.configuration() != null) {
             configurations.put(oldest.configuration().index(), oldest.configuration());
         }
-        // A header that was written while the log was damaged may have an earlier one than there was.
+        // A header written while the log was corrupt may hold an outdated configuration.
         LogEntry covered = SegmentHeader.configurationOf(snapshots.point(), group);
         if (covered != null && covered.index() <= base.index()) {
             configurations.putIfAbsent(covered.index(), covered);
@@ -177,7 +179,7 @@ public final class LogRecovery {
         }
     }
 
-    /** The headers of the segments that have live entries, oldest first. */
+    /** Returns the headers of the segments that have live entries, oldest first. */
     private Deque<SegmentHeader.Found> followBack(List<Long> sequences) throws IOException {
         Deque<SegmentHeader.Found> headers = new ArrayDeque<>();
         long sequence = sequences.get(sequences.size() - 1);
@@ -189,7 +191,7 @@ public final class LogRecovery {
             headers.addFirst(found);
             long before = found.header().predecessor().sequence();
             if (before >= sequence) {
-                throw damagedOrder(sequence, found.header(), "its predecessor is newer than itself.");
+                throw damagedOrder(sequence, found.header(), "this segment names a predecessor that is not older than itself.");
             }
             sequence = before;
         }
@@ -203,18 +205,22 @@ public final class LogRecovery {
             throw damagedOrder(
                     oldest.sequence(),
                     oldest,
-                    "the log begins here, and not with entry 1, and no snapshot covers the entries before.");
+                    "the log starts with this segment instead of entry 1, and no snapshot covers the"
+                            + " earlier entries.");
         }
         if (before.index() > 0 && before.index() == point.index() && before.term() != point.term()) {
             throw damagedOrder(
                     oldest.sequence(),
                     oldest,
-                    "the log begins after an entry of term " + before.term() + ", which has term " + point.term()
-                            + " in the snapshot.");
+                    "the log starts after an entry of term " + before.term() + ", but that entry has term "
+                            + point.term() + " in the snapshot.");
         }
     }
 
-    /** Null if the segment is missing or damaged, and a snapshot covers it: the log begins with the next one. */
+    /**
+     * Reads a header. Returns null if the segment is missing or corrupt but covered by a snapshot; the log then starts
+     * with the next segment.
+     */
     private SegmentHeader.@Nullable Found readHeader(long sequence, SegmentHeader.@Nullable Found next)
             throws IOException {
         Path path = SegmentNames.log(directory, sequence);
@@ -231,11 +237,11 @@ public final class LogRecovery {
             }
             throw CorruptLogException.missing(
                     path,
-                    "the file is missing; segment "
+                    "the file is missing, although segment "
                             + (next == null
                                     ? "?"
                                     : "%016x".formatted(next.header().sequence()))
-                            + " continues it, and no snapshot covers it.");
+                            + " names it as its predecessor and no snapshot covers it.");
         }
     }
 
@@ -253,7 +259,7 @@ public final class LogRecovery {
             if (end < found.length()
                     || end > found.header().segmentBytes()
                     || next.firstIndex() <= found.header().firstIndex()) {
-                throw damagedOrder(found.header().sequence(), found.header(), "its successor does not continue it.");
+                throw damagedOrder(found.header().sequence(), found.header(), "the next segment does not continue this one.");
             }
             sealed.add(new SealedSegment(
                     path,
@@ -279,7 +285,7 @@ public final class LogRecovery {
                         segment.path(),
                         segment.end(),
                         index.end().index() + 1,
-                        "the segment ends before its successor begins.");
+                        "entries are missing between the end of this segment and the start of the next.");
             }
             takeEntries(index, segment.limitIndex());
             takeConfigurations(file, segment.path(), segment.key(), index, segment.limitIndex());
@@ -294,8 +300,8 @@ public final class LogRecovery {
                     path,
                     0,
                     before.index(),
-                    "the segment says that the entry before it has term " + before.term()
-                            + ", but the segment before says term " + term + ".");
+                    "the segment header gives the preceding entry term " + before.term()
+                            + ", but the previous segment gives it term " + term + ".");
         }
     }
 
@@ -322,7 +328,7 @@ public final class LogRecovery {
             FrameCursor cursor = new FrameCursor(file, key, place.offset(), end, CONFIGURATION_WINDOW_BYTES);
             List<LogEntry> entries = cursor.next().entries(place.index(), place.index());
             if (entries.isEmpty()) {
-                throw new BadFrameException(place.offset(), place.index(), "the entry is not where it should be.");
+                throw new BadFrameException(place.offset(), place.index(), "the entry was not found at its indexed offset.");
             }
             return entries.get(0);
         } catch (BadFrameException e) {
@@ -335,6 +341,6 @@ public final class LogRecovery {
                 SegmentNames.log(directory, sequence),
                 0,
                 header.firstIndex(),
-                "the segments don't fit each other: " + what);
+                "the segments are inconsistent: " + what);
     }
 }

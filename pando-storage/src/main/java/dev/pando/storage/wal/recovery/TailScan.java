@@ -17,11 +17,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the newest segment holds, and where it ends: at zeros, or at something that a crash left half written.
+ * The contents of the newest segment, which end either in zeros or in a write torn by a crash.
  *
- * @param scan all good frames
- * @param durableUpTo below this everything is known to have been synced
- * @param garbageEnd where the last byte stands, plus one, that is not zero; not above the end if there is no garbage
+ * @param scan all valid frames
+ * @param durableUpTo the offset below which everything is known to have been fsynced
+ * @param garbageEnd the offset after the last non-zero byte; not above the end of the valid frames if nothing is torn
  */
 public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbageEnd) {
     private static final int PIECE_BYTES = 1 << 20;
@@ -29,8 +29,8 @@ public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbag
     /**
      * Reads the newest segment.
      *
-     * @param durableUpTo below this everything is known to have been synced, 0 if that is not known
-     * @throws CorruptLogException if what is damaged there had been durable
+     * @param durableUpTo the offset below which everything is known to have been fsynced; 0 if unknown
+     * @throws CorruptLogException if invalid data was once durable, and so is not a torn write
      */
     static TailScan read(Disk.File file, Path path, SegmentHeader.Found found, long durableUpTo) throws IOException {
         SegmentHeader header = found.header();
@@ -41,19 +41,19 @@ public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbag
         long garbageEnd = end;
         if (problem != null) {
             if (end < durableUpTo) {
-                throw rot(path, scan, problem, "The file with term and vote says that the log");
+                throw rot(path, scan, problem, "The vote file");
             }
             if (SegmentFile.isMadeUp(file, end)) {
                 throw new CorruptLogException(
                         path,
                         end,
                         scan.index().end().index() + 1,
-                        "the disk could not read what was there, and it was not put back yet.");
+                        "the disk could not read this data earlier, and it has not been repaired yet.");
             }
             garbageEnd = garbageEnd(file, end, size);
             Frame witness = laterWitness(file, header.key(), end, garbageEnd);
             if (witness != null) {
-                throw rot(path, scan, problem, "A later frame, at offset " + witness.offset() + ", says that this");
+                throw rot(path, scan, problem, "A later frame, at offset " + witness.offset() + ",");
             }
         }
         return new TailScan(scan, scan.startOfFrame(Math.max(durableUpTo, scan.durableUpTo())), garbageEnd);
@@ -63,7 +63,7 @@ public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbag
         return scan.index();
     }
 
-    /** Where the last good frame ends. */
+    /** Returns the offset at which the last valid frame ends. */
     long end() {
         return scan.index().endOffset();
     }
@@ -106,10 +106,14 @@ public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbag
                 path,
                 problem.offset(),
                 index,
-                problem.what() + " " + witness + " had been durable up to beyond it, so no crash can have done it.");
+                problem.what() + " " + witness
+                        + " shows that this data had already been fsynced, so a crash cannot be the cause.");
     }
 
-    /** Where the last frame ends that can be read, whatever is before it; where the header does if there is none. */
+    /**
+     * Returns the end of the last readable frame, ignoring earlier corruption; the end of the header if there is no
+     * frame.
+     */
     public static long endOfLastFrame(Disk.File file, SegmentHeader.Found found, long garbageEnd) throws IOException {
         FrameCursor cursor = new FrameCursor(file, found.header().key(), found.length(), file.size(), PIECE_BYTES);
         long end = found.length();
@@ -121,8 +125,8 @@ public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbag
     }
 
     /**
-     * Looks behind the damage for a frame that was written after the damaged place had been synced. Where there is one,
-     * a crash can't be the reason.
+     * Searches after invalid data for a frame written after that data was fsynced. Such a frame proves that the data is
+     * corrupt rather than torn by a crash.
      */
     public static @Nullable Frame laterWitness(Disk.File file, SegmentKey key, long end, long garbageEnd)
             throws IOException {

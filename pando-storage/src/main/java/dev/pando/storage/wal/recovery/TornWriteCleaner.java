@@ -11,24 +11,24 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** Makes what was found at the log's end safe to build on. May be interrupted by a crash at any point, and begin anew. */
+/** Makes the end of a recovered log safe to append to. Can be run again after a crash at any point. */
 public final class TornWriteCleaner {
     private static final int PIECE_BYTES = 1 << 20;
 
     private TornWriteCleaner() {}
 
     /**
-     * Overwrites what a crash left half written with zeros, so that it can't be taken for something later; and writes
-     * once more what nothing says was synced: it may be nowhere but in the system's cache, which calls it clean if the
-     * sync for it had failed. One sync, before anything else is written; none after a clean close.
+     * Overwrites a torn write with zeros, so that it is never mistaken for valid data. Also rewrites the frames that
+     * are not known to be fsynced: after a failed fsync they may exist only in the page cache, marked as clean. Takes
+     * one fsync before any other write, or none after a clean shutdown.
      */
     public static void mend(Disk.File file, Path path, SegmentKey key, TailScan tail, Notices notices)
             throws IOException {
         long from = tail.durableUpTo();
         if (tail.hasGarbage()) {
             notices.warn(
-                    "{}: cut off {} bytes at offset {} that a crash had left half written. They were never acknowledged;"
-                            + " the log goes on after entry {}.",
+                    "{}: discarded {} bytes at offset {} that a crash left partially written. They"
+                            + " were never acknowledged; the log continues after entry {}.",
                     path,
                     tail.garbageEnd() - tail.end(),
                     tail.end(),
@@ -41,7 +41,7 @@ public final class TornWriteCleaner {
         file.sync();
     }
 
-    /** Nothing is written that is not known to be right: a bit may flip on the way from the disk. */
+    /** Rewrites frames, verifying each again first, because a bit may flip during the read. */
     private static void rewrite(Disk.File file, Path path, FrameCursor frames, long to) throws IOException {
         try {
             while (frames.position() < to) {
@@ -51,7 +51,7 @@ public final class TornWriteCleaner {
             }
         } catch (BadFrameException e) {
             throw new CorruptLogException(
-                    path, e.offset(), e.index(), e.what() + " It was right when it was read before.");
+                    path, e.offset(), e.index(), e.what() + " The same data was valid when it was read earlier.");
         }
     }
 

@@ -25,17 +25,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which segments make up a log where some do not say any more where they belong: their header is damaged, or the file is cut off or missing.
- * What each of them lacks is damage like any other from then on. Changes nothing on disk.
+ * Determines which segments make up a log when some have a corrupt header, or are truncated or missing. The data that
+ * they lack is then treated like any other corruption. Changes nothing on disk.
  *
  * <ul>
- *   <li>Where only the header is damaged, it follows from the frames and the segment before.
- *   <li>What was cut off a file reads as zeros.
- *   <li>For a segment of which nothing is of use an empty one is assumed, that ends where the next one says.
+ *   <li>A corrupt header is reconstructed from the segment's frames and the previous segment.
+ *   <li>The missing part of a truncated file reads as zeros.
+ *   <li>An unusable segment is modelled as an empty one that ends where its successor's header says.
  * </ul>
  */
 final class ChainReconstructor {
-    /** Where a segment ended that is lost, and that nobody remembers: anywhere behind its header, since it gets another end with its entries. */
+    /**
+     * The assumed end of a lost segment whose end is not recorded anywhere. Any offset after the header works, because
+     * the real end is set when its entries are restored.
+     */
     private static final long ANY_END = 2 * SegmentHeader.BLOCK_BYTES;
 
     private final Disk disk;
@@ -45,7 +48,7 @@ final class ChainReconstructor {
     private final @Nullable LogPosition remembered;
     private final FileSnapshotStore snapshots;
 
-    /** What is known of them, by sequence. */
+    /** What is known about each segment, by sequence number. */
     private final NavigableMap<Long, SalvagedSegment> segments = new TreeMap<>();
 
     private ChainReconstructor(
@@ -66,16 +69,16 @@ final class ChainReconstructor {
     /**
      * The segments of a log.
      *
-     * @param segments at least one; oldest first
-     * @param durable the log is known to have been durable up to here
+     * @param segments at least one, oldest first
+     * @param durable how far the log is known to have been durable
      */
     record Found(List<SalvagedSegment> segments, LogPosition durable) {}
 
     /**
-     * Finds them.
+     * Finds the log's segments.
      *
-     * @param remembered up to where the log was durable, by what stands beside term and vote; null if that is lost
-     * @throws dev.pando.storage.StorageException if a file is another group's or segment's, or of a newer format
+     * @param remembered how far the log was durable according to the vote file; null if that file is lost
+     * @throws dev.pando.storage.StorageException if a file belongs to another group or segment, or has a newer format
      */
     static Found find(
             Disk disk,
@@ -102,7 +105,7 @@ final class ChainReconstructor {
         return new Found(followBack(newest), durable);
     }
 
-    /** The segment that was written to last has no sidecar. */
+    /** Returns {@code latest} if that segment was sealed, otherwise 0. Only a sealed segment has an index file. */
     private long sealedUpTo(long latest) throws IOException {
         Path sidecar = SegmentNames.sidecarOf(SegmentNames.log(directory, latest));
         return disk.exists(sidecar) ? latest : 0;
@@ -115,7 +118,7 @@ final class ChainReconstructor {
         long sequence = next.header().predecessor().sequence();
         while (sequence != 0 && sequence < next.header().sequence()) {
             if (!segments.containsKey(sequence)) {
-                if (isCovered(next.header().before())) { // the log begins with the next one
+                if (isCovered(next.header().before())) { // the log starts with the next segment
                     break;
                 }
                 segments.put(sequence, lostBefore(next.header()));
@@ -130,8 +133,8 @@ final class ChainReconstructor {
     }
 
     /**
-     * Where a log began after a snapshot that is damaged now, a segment counts as lost that had the entries before. It may have been put there already, by
-     * a repair that was interrupted.
+     * Handles a log that started after a snapshot that is now corrupt: the earlier entries are modelled as a lost
+     * segment. An interrupted repair may already have written that segment.
      */
     private SalvagedSegment withWhatWasBefore(SalvagedSegment first) throws IOException {
         SegmentHeader header = first.header();
@@ -152,14 +155,19 @@ final class ChainReconstructor {
         return Objects.requireNonNull(segments.get(sequence));
     }
 
-    /** Whether the log may begin after an entry: a snapshot stands for all up to there, or there is nothing. What a damaged one stood for is lost. */
+    /**
+     * Returns whether the log may start after an entry: an intact snapshot covers it, or there are no earlier entries.
+     */
     private boolean isCovered(LogEnd end) {
         return end.index() <= snapshots.point().index();
     }
 
-    // ---- where the log ends ----
+    // ---- the end of the log ----
 
-    /** Of the newest segment nobody else says how far it went. Where its end is gone, any entries may have been there. */
+    /**
+     * Determines how far the log was durable. No successor records the end of the newest segment, so if its end is
+     * lost, it may have held any entries.
+     */
     private LogPosition endOf(long newest) throws IOException {
         SalvagedSegment remains = segments.get(newest);
         if (remains != null && !isEndLost(remains)) {
@@ -173,7 +181,10 @@ final class ChainReconstructor {
                 : new LogPosition(newest, remains.header().segmentBytes());
     }
 
-    /** What can't be read at its end may be torn or damaged. Where nobody remembers how far it was durable it counts as damaged. */
+    /**
+     * Returns a position after all data in the newest segment. Without a recorded durable position, an invalid tail
+     * could be torn or corrupt, and must be treated as corrupt.
+     */
     private LogPosition behindAll(SalvagedSegment newest) throws IOException {
         try (SegmentFile file = newest.open(disk)) {
             long end =
@@ -183,7 +194,7 @@ final class ChainReconstructor {
         }
     }
 
-    /** A log ends with zeros. Where a file may have been longer and has none, it may have gone on. */
+    /** Returns whether a truncated file may have held more entries. An intact log ends in zeros. */
     private boolean isEndLost(SalvagedSegment newest) throws IOException {
         try (SegmentFile file = newest.open(disk)) {
             if (!file.isCutOff()) {
@@ -199,9 +210,9 @@ final class ChainReconstructor {
         }
     }
 
-    // ---- a damaged header ----
+    // ---- corrupt headers ----
 
-    /** Null if nothing of it is of use. */
+    /** Reads or reconstructs a segment's header; returns null if the segment is unusable. */
     private @Nullable SalvagedSegment read(long sequence) throws IOException {
         Path path = SegmentNames.log(directory, sequence);
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
@@ -216,7 +227,10 @@ final class ChainReconstructor {
         }
     }
 
-    /** What stood there, but for the configuration. Null if the first frames are damaged, too, or nothing before them is known. */
+    /**
+     * Reconstructs a header, except for its configuration. Returns null if the first frames are corrupt too, or their
+     * predecessor is unknown.
+     */
     private SegmentHeader.@Nullable Found headerOf(SegmentFile file, Path path, long sequence) throws IOException {
         HeaderReconstructor frames = HeaderReconstructor.in(
                 file, group, SegmentHeader.saltIn(file), IndexFile.saltIn(disk, SegmentNames.sidecarOf(path)));
@@ -239,7 +253,7 @@ final class ChainReconstructor {
         return new SegmentHeader.Found(header, frames.offset(), frames.first().previousCrc());
     }
 
-    /** It may have been larger, unless others are just as large. */
+    /** Estimates the file's original size. Unless it has a usual segment size, the file may have been truncated. */
     private long sizeOf(SegmentFile file) throws IOException {
         long size = file.size();
         boolean isUsual = size == options.segmentBytes()
@@ -249,7 +263,10 @@ final class ChainReconstructor {
         return isUsual ? size : SalvagedSegment.inBlocks(size + 1);
     }
 
-    /** Null if the frames that are taken for the segment's first ones go on from nothing that was there: others were before them. */
+    /**
+     * Finds a segment's predecessor. Returns null if its apparent first frames continue no known data, which means that
+     * earlier frames are lost.
+     */
     private SegmentHeader.@Nullable Predecessor predecessorOf(LogEnd before, long sequence) throws IOException {
         SegmentHeader.Predecessor known = endingWith(before, sequence);
         if (known != null) {
@@ -266,14 +283,14 @@ final class ChainReconstructor {
         return former == null ? null : former.asDamagedPredecessor();
     }
 
-    // ---- a segment that is lost ----
+    // ---- lost segments ----
 
-    /** Nobody here knows where the log ended. */
+    /** Models a lost newest segment, for which the end of the log is unknown. */
     private SalvagedSegment lostNewest(long sequence) throws IOException {
         return lost(sequence, formerWith(Long.MAX_VALUE, sequence), Long.MAX_VALUE, 0);
     }
 
-    /** What the segment came to its successor knows. */
+    /** Models a lost segment, using the end that its successor's header records. */
     private SalvagedSegment lostBefore(SegmentHeader next) throws IOException {
         long sequence = next.predecessor().sequence();
         long last = next.before().index();
@@ -281,7 +298,7 @@ final class ChainReconstructor {
                 sequence, formerWith(last, sequence), last, next.predecessor().end());
     }
 
-    /** @param last index that it had an entry of at least */
+    /** @param last an index that the segment is known to have reached */
     private SalvagedSegment lost(long sequence, @Nullable Former former, long last, long endOffset) {
         SnapshotPoint point = snapshots.point();
         LogEnd before = new LogEnd(point.index(), point.term(), point.timeMs());
@@ -305,13 +322,13 @@ final class ChainReconstructor {
                 SalvagedSegment.State.LOST);
     }
 
-    /** The newest earlier segment that has, or had, an entry; null if there is none. */
+    /** Returns the newest earlier segment that holds or held an entry; null if there is none. */
     private @Nullable Former formerWith(long index, long sequence) throws IOException {
         SalvagedSegment remains = before(sequence, index);
         return remains == null ? null : Former.read(disk, remains, false);
     }
 
-    /** The same, if the log had just this end then, whatever is damaged before that. */
+    /** Returns that segment as a predecessor if it holds the entry with the given term, ignoring earlier corruption. */
     private SegmentHeader.@Nullable Predecessor endingWith(LogEnd end, long sequence) throws IOException {
         SalvagedSegment remains = before(sequence, end.index());
         Former former = remains == null ? null : Former.read(disk, remains, true);
@@ -325,10 +342,10 @@ final class ChainReconstructor {
                 .orElse(null);
     }
 
-    /** A segment that another one followed on, which does not say any more on what. */
+    /** A candidate predecessor of a segment that no longer records which segment it continued. */
     private record Former(SegmentHeader header, CorruptionScanner.Result result, long garbageEnd) {
 
-        /** @param isWhole whether what can be read at its end counts though something before that is damaged */
+        /** @param isWhole whether readable frames at the end count even if earlier data is corrupt */
         static Former read(Disk disk, SalvagedSegment remains, boolean isWhole) throws IOException {
             try (SegmentFile file = remains.open(disk)) {
                 SegmentHeader header = remains.header();
@@ -346,13 +363,13 @@ final class ChainReconstructor {
             return last.index() <= end().index() && result.index().runs().termAt(last.index()) == last.term();
         }
 
-        /** Up to what can be read of it. */
+        /** Returns this segment as a predecessor that ends with its readable frames. */
         SegmentHeader.Predecessor asPredecessor() {
             return new SegmentHeader.Predecessor(
                     header.sequence(), result.index().endOffset(), result.lastCrc());
         }
 
-        /** With all that stands behind what can be read; null if there is nothing. */
+        /** Returns this segment as a predecessor that includes its invalid tail; null if it has none. */
         SegmentHeader.@Nullable Predecessor asDamagedPredecessor() {
             return garbageEnd > result.index().endOffset()
                     ? new SegmentHeader.Predecessor(
@@ -360,7 +377,7 @@ final class ChainReconstructor {
                     : null;
         }
 
-        /** Where it ends, or would if it had nothing from an index on. */
+        /** Returns the segment's end, ignoring entries from an index onwards. */
         LogEnd endBelow(long index) {
             if (end().index() < index) {
                 return end();

@@ -17,11 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All that is damaged in a log is of entries that this member's snapshot stands for, or others have given what is after it. Nobody needs the rest:
- * the log begins after the snapshot.
+ * Discards corrupt entries that this member's snapshot covers, so that the log starts after the snapshot. Used when all
+ * corruption is covered, or the corrupt entries after the snapshot have been fetched from other members.
  */
 record CorruptPrefixDropper(Disk disk, Path directory, long group, LogOptions options, CorruptionMap log) {
-    /** @return false if there is no room for that in the segment that has the next entry; then nothing was changed */
+    /** @return false if the segment that holds the next entry has no space to be rewritten; nothing was then changed */
     boolean drop() throws IOException {
         SnapshotPoint point = log.snapshot();
         int at = log.partOf(point.index() + 1);
@@ -37,10 +37,10 @@ record CorruptPrefixDropper(Disk disk, Path directory, long group, LogOptions op
     }
 
     /**
-     * The same where the damage goes on after the snapshot.
+     * Like {@link #drop}, for a corrupt range that extends past the snapshot.
      *
-     * @param at the segment that it is in, which has no other after the snapshot
-     * @param given what was damaged after the snapshot's last entry
+     * @param at the segment that holds the range; it has no other corruption after the snapshot
+     * @param given the fetched entries that follow the snapshot's last entry
      */
     boolean dropBut(int at, List<LogEntry> given) throws IOException {
         SnapshotPoint point = log.snapshot();
@@ -54,20 +54,21 @@ record CorruptPrefixDropper(Disk disk, Path directory, long group, LogOptions op
     private void sayDropped(SnapshotPoint point) {
         options.notices()
                 .info(
-                        "{}: what was damaged is dropped, and all before it: the log begins after the snapshot of entry {}.",
+                        "{}: discarded the corrupt entries and all earlier ones. The log now starts"
+                                + " after the snapshot of entry {}.",
                         directory,
                         point.index());
     }
 
-    /** The log has nothing that goes on from the snapshot: what may be behind another entry than that has was never committed. */
+    /** Resets a log that does not continue the snapshot. Any entries after a conflicting entry were never committed. */
     private void beginAnew(SnapshotPoint point) throws IOException {
         if (log.commitIndex() >= point.index() && log.termAt(point.index()) != point.term()) {
             throw new CorruptLogException(
                     log.newest().path(),
                     0,
                     point.index(),
-                    "the log is committed up to entry " + log.commitIndex() + ", and entry " + point.index()
-                            + " is another one than in the snapshot of term " + point.term() + ".");
+                    "the log is committed up to entry " + log.commitIndex() + ", but its entry " + point.index()
+                            + " conflicts with the snapshot, where that entry has term " + point.term() + ".");
         }
         long sequence = log.newest().header().sequence() + 1;
         BatchWriter.createAfter(disk, directory, group, options, sequence, point);
@@ -81,7 +82,7 @@ record CorruptPrefixDropper(Disk disk, Path directory, long group, LogOptions op
         disk.syncDirectory(directory);
     }
 
-    /** A segment that has only what comes after the snapshot takes the place of one that has more, and ends where that did. */
+    /** Replaces a segment with one that holds only its entries after the snapshot, and ends at the same offset. */
     private boolean beginWithin(int at, SnapshotPoint point, List<LogEntry> given) throws IOException {
         CorruptionMap.Part part = log.part(at);
         List<LogEntry> entries = new ArrayList<>(given);

@@ -5,35 +5,35 @@ import dev.pando.storage.LogRepair;
 import dev.pando.storage.wal.format.LogEnd;
 import java.util.List;
 
-/** A stretch of a segment's file whose entries can't be read, and all that is still known of them. */
+/** A byte range of a segment whose entries cannot be read, with everything that is still known about them. */
 sealed interface CorruptRange {
 
-    /** Where it begins in the file. */
+    /** Returns the file offset at which the range starts. */
     long offset();
 
-    /** Where it ends there. */
+    /** Returns the file offset at which the range ends. */
     long endOffset();
 
-    /** The first entry that is missing; one more than {@link #lastIndex} if all that is missing is that others were cut. */
+    /** Returns the first missing index; {@link #lastIndex} + 1 if only a truncation is missing. */
     long firstIndex();
 
-    /** {@link LogRepair#UNKNOWN} if the log ended here, so that nobody knows where. */
+    /** Returns the last missing index; {@link LogRepair#UNKNOWN} if the end of the log was in this range. */
     long lastIndex();
 
-    /** Whether it has the last entry that a snapshot stands for, and goes on after that one. */
+    /** Returns whether the range includes a snapshot's last entry and continues after it. */
     default boolean isAcross(long snapshotIndex) {
         return firstIndex() <= snapshotIndex && snapshotIndex < lastIndex() && lastIndex() != LogRepair.UNKNOWN;
     }
 
-    /** The damaged frames that it is in, as a whole. */
+    /** Returns the whole frames that contain the range. */
     LostFrames frames();
 
     /**
-     * A record that is damaged in a frame that is not: it is known which one belongs there.
+     * A corrupt record in a frame whose header is intact, so that the original record can be identified.
      *
-     * @param frames the frame
-     * @param length in bytes
-     * @param crc its checksum
+     * @param frames the enclosing frame
+     * @param length the record's length in bytes
+     * @param crc the record's checksum
      */
     record LostRecord(LostFrames frames, long offset, int length, int crc, long index) implements CorruptRange {
         @Override
@@ -53,14 +53,14 @@ sealed interface CorruptRange {
     }
 
     /**
-     * Whole frames. What they held follows from what is before and behind them.
+     * One or more whole corrupt frames. Their contents are inferred from the surrounding frames.
      *
-     * @param endOffset where the next good frame begins, or what the segment was used for ends
-     * @param previousCrc what the first of them repeated of the frame before
-     * @param nextCrc what the next good frame repeats
-     * @param before where the log ended before them
-     * @param termsBefore of the entries of this segment up to there
-     * @param after where the log ended with them
+     * @param endOffset the offset of the next valid frame, or the end of the segment's used space
+     * @param previousCrc the checksum that the first lost frame chained to
+     * @param nextCrc the checksum that the next valid frame chains to
+     * @param before the end of the log before the lost frames
+     * @param termsBefore the terms of this segment's entries up to that point
+     * @param after the end of the log after the lost frames
      */
     record LostFrames(
             long offset,
@@ -87,7 +87,7 @@ sealed interface CorruptRange {
             return this;
         }
 
-        /** These and what follows, up to where all that they had was cut or is known. */
+        /** Extends the range to a point at which all of its entries have been truncated or are known. */
         LostFrames upTo(long newEndOffset, int newNextCrc, LogEnd newAfter) {
             return new LostFrames(offset, newEndOffset, previousCrc, newNextCrc, before, termsBefore, newAfter);
         }

@@ -24,17 +24,22 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** All of a log that does not run, with its holes, as it was when it was examined; and what can be read of it. */
+/**
+ * The result of scanning a closed log for corruption: its segments, their corrupt ranges, and access to the readable
+ * entries.
+ */
 final class CorruptionMap {
     private final Disk disk;
     private final long group;
     private final SnapshotPoint snapshot;
     private final LogPosition durable;
 
-    /** At least one; oldest first. */
+    /** At least one, oldest first. */
     private final List<Part> parts = new ArrayList<>();
 
-    /** A segment, what is in it, what its successor says of it (null for the newest), and which blocks the disk could not read. */
+    /**
+     * A scanned segment, with its successor's header (null for the newest) and the offsets of its unreadable blocks.
+     */
     record Part(
             SalvagedSegment remains,
             @Nullable SealedSegment sealed,
@@ -59,7 +64,9 @@ final class CorruptionMap {
             return next == null;
         }
 
-        /** Behind everything that it has, or had: what is damaged at its end without any entry has not been used. */
+        /**
+         * Returns the end of the segment's used space. Corrupt ranges at the end that held no entries count as unused.
+         */
         long usedUpTo() {
             long end = result.index().endOffset();
             for (int i = result.holes().size() - 1; i >= 0; i--) {
@@ -79,7 +86,7 @@ final class CorruptionMap {
         }
     }
 
-    /** Something that is damaged, in the part of that number. */
+    /** A corrupt range, and the position of its segment in the list of parts. */
     record Damaged(int at, CorruptRange hole) {}
 
     private CorruptionMap(Disk disk, long group, SnapshotPoint snapshot, LogPosition durable) {
@@ -90,9 +97,9 @@ final class CorruptionMap {
     }
 
     /**
-     * Reads and checks all of it. Changes nothing.
+     * Scans and verifies the whole log. Changes nothing.
      *
-     * @throws CorruptLogException if the segments don't fit each other
+     * @throws CorruptLogException if the segments are inconsistent
      */
     static CorruptionMap of(
             Disk disk, Path directory, long group, ChainReconstructor.Found chain, FileSnapshotStore snapshots)
@@ -125,18 +132,18 @@ final class CorruptionMap {
         }
     }
 
-    /** What is in the newest segment up to there, or should be, was durable. */
+    /** Records that the newest segment was durable up to an offset, including any corrupt ranges before it. */
     void isDurable(int at, long offset) {
         parts.set(at, part(at).durableUpTo(offset));
     }
 
-    /** Something was written to a segment. */
+    /** Scans a segment again after it was written to. */
     void examineAgain(int at) throws IOException {
         Part part = parts.get(at);
         parts.set(at, examine(part.remains(), part.sealed(), part.next(), part.durableUpTo()));
     }
 
-    /** Nothing is missing any more but headers, and what files were cut off by: that follows from the rest. */
+    /** Rewrites corrupt headers and extends truncated files. Call once no entries are missing. */
     void restore(Notices notices) throws IOException {
         for (Part part : parts) {
             SalvagedSegment remains = part.remains();
@@ -162,23 +169,26 @@ final class CorruptionMap {
         return parts.get(parts.size() - 1);
     }
 
-    /** Whether nothing of a segment can be read that others follow on: then it may as well begin elsewhere. */
+    /**
+     * Returns whether a range covers all frames of a sealed segment, which may then be rebuilt with another first
+     * index.
+     */
     boolean isAllLost(int at, CorruptRange.LostFrames hole) {
         SealedSegment sealed = part(at).sealed();
         return sealed != null && hole.offset() == sealed.firstFrame() && hole.endOffset() == sealed.end();
     }
 
-    /** What this member's snapshot stands for. */
+    /** Returns the position that this member's snapshot covers. */
     SnapshotPoint snapshot() {
         return snapshot;
     }
 
     /**
-     * What is to be mended next: in the order of the log, since what is known of whole frames depends on what is before them. What the snapshot
-     * stands for comes last. Null if nothing is damaged.
+     * Returns the next range to repair, or null if nothing is corrupt. Ranges come in log order, because what is known
+     * about lost frames depends on the data before them. Ranges that the snapshot covers come last.
      *
-     * @param isCoveredGone nobody else has what the snapshot stands for: then damage that begins there comes after all other, since the rest of
-     *     its segment has to be whole
+     * @param isCoveredGone whether other members have compacted the entries that the snapshot covers. A range that
+     *     spans the snapshot's index then comes after all later ranges, because the rest of its segment must be intact
      */
     @Nullable Damaged next(boolean isCoveredGone) {
         Damaged across = null;
@@ -197,7 +207,10 @@ final class CorruptionMap {
         return across == null ? needless : across;
     }
 
-    /** The same with all up to the end of the last damaged frames in its segment; null if there are none after it, or the log ended there. */
+    /**
+     * Extends a range to the end of the last lost frames in its segment. Returns null if there are no later lost
+     * frames, or the end of the log was in them.
+     */
     @Nullable Damaged widened(Damaged damaged) {
         List<CorruptRange> holes = part(damaged.at()).result().holes();
         CorruptRange.LostFrames frames = damaged.hole().frames();
@@ -208,7 +221,7 @@ final class CorruptionMap {
                 : null;
     }
 
-    /** Where the log ends; {@link LogRepair#UNKNOWN} if it ended in what is damaged. */
+    /** Returns the log's last index; {@link LogRepair#UNKNOWN} if the end of the log is corrupt. */
     long endIndex() {
         List<CorruptRange> holes = newest().result().holes();
         boolean endsInDamage = !holes.isEmpty() && holes.get(holes.size() - 1).lastIndex() == LogRepair.UNKNOWN;
@@ -217,7 +230,7 @@ final class CorruptionMap {
                 : newest().result().index().end().index();
     }
 
-    /** The newest index that is known to be committed. */
+    /** Returns the highest index known to be committed. */
     long commitIndex() {
         return parts.stream()
                 .mapToLong(part -> part.result().commitIndex())
@@ -225,7 +238,7 @@ final class CorruptionMap {
                 .orElse(0);
     }
 
-    /** So many bytes there are in the files from somewhere on, or were; no file that is lost says how many it had. */
+    /** Returns the size that the files had from a position onwards; {@link Long#MAX_VALUE} if a file is lost. */
     long bytesFrom(int at, long offset) {
         boolean isAnyLost = parts.subList(at, parts.size()).stream()
                 .anyMatch(part -> part.remains().state() == SalvagedSegment.State.LOST);
@@ -239,8 +252,8 @@ final class CorruptionMap {
     }
 
     /**
-     * What the log goes on from, and is committed: the last entry that the snapshot covers, or the one before the first that is here. What is
-     * after it and before the next thing to be mended is whole.
+     * Returns the committed entry that the log continues from: the snapshot's last entry, or the entry before the first
+     * stored one. The log is intact from there to the next range to repair.
      */
     LogEnd base() {
         LogEnd before = parts.get(0).header().before();
@@ -249,7 +262,7 @@ final class CorruptionMap {
                 : before;
     }
 
-    /** The part that has an entry, or would have it; the first one for all before it. */
+    /** Returns the position of the part that holds or would hold an entry; 0 for entries before the first part. */
     int partOf(long index) {
         int at = parts.size() - 1;
         while (at > 0 && parts.get(at).firstIndex() > index) {
@@ -258,7 +271,10 @@ final class CorruptionMap {
         return at;
     }
 
-    /** The term of an entry; 0 if the log does not have it. In a hole it is a guess, but for the last entry. */
+    /**
+     * Returns an entry's term; 0 if the log does not hold it. In a corrupt range, only the last entry's term is
+     * reliable.
+     */
     long termAt(long index) {
         Part part = parts.get(partOf(index));
         if (index == part.header().before().index()) {
@@ -267,7 +283,7 @@ final class CorruptionMap {
         return index < part.limitIndex() ? part.result().index().runs().termAt(index) : 0;
     }
 
-    /** Entries of one segment from an index on, as far as they can be read at once; none if that one can't be. */
+    /** Reads as many entries as one read of one segment returns; empty if the first entry is unreadable. */
     List<LogEntry> readSome(long from, long to) throws IOException {
         Part part = parts.get(partOf(from));
         if (from < part.firstIndex() || from >= part.limitIndex()) {
@@ -286,12 +302,13 @@ final class CorruptionMap {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** The latest configuration up to an entry that is not before {@link #base}. */
+    /** Returns the latest configuration up to an index, which must not be before {@link #base}. */
     @Nullable LogEntry configurationAt(long index) throws IOException {
         LogEntry covered = SegmentHeader.configurationOf(snapshot, group);
         for (LogEntry configuration : configurations()) {
             if (configuration.index() <= index) {
-                // What this log has up to the snapshot's entry may have been cut in the log that the snapshot is of.
+                // This log's entries up to the snapshot's index may have been truncated in the log that produced the
+                // snapshot.
                 long known = index < snapshot.index() && covered != null ? covered.index() : snapshot.index();
                 return configuration.index() > known ? configuration : covered;
             }
@@ -299,7 +316,7 @@ final class CorruptionMap {
         return covered;
     }
 
-    /** Those that can be read, the latest first. */
+    /** Returns the readable configuration entries, latest first. */
     List<LogEntry> configurations() throws IOException {
         List<LogEntry> found = new ArrayList<>();
         for (int i = parts.size() - 1; i >= 0; i--) {
@@ -321,7 +338,7 @@ final class CorruptionMap {
         return found;
     }
 
-    /** Whom the log and the snapshot know to have belonged to the cluster, and where: the latest first. */
+    /** Returns the servers named in the log's and the snapshot's configurations, latest first. */
     List<Server> acquaintances() throws IOException {
         List<Server> known = new ArrayList<>();
         for (LogEntry configuration : configurations()) {
@@ -331,7 +348,7 @@ final class CorruptionMap {
         return known;
     }
 
-    /** The highest protocol level of the configurations that can be read. */
+    /** Returns the highest protocol level in the readable configurations. */
     int level() throws IOException {
         int level = snapshot.configuration().configuration().level();
         for (LogEntry configuration : configurations()) {

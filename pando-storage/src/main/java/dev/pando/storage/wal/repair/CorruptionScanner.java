@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all of a segment, goes on behind what is damaged, and says what is missing there. Changes nothing on disk. */
+/**
+ * Scans a whole segment, skipping over corrupt ranges and recording which entries each one lacks. Changes nothing on
+ * disk.
+ */
 public final class CorruptionScanner {
     private static final int WINDOW_BYTES = 1 << 20;
 
@@ -43,22 +46,22 @@ public final class CorruptionScanner {
     }
 
     /**
-     * What a segment has, and what it lacks.
+     * The contents and corrupt ranges of a segment.
      *
-     * @param index of all that it had: where entries are missing, too
-     * @param holes in the order of the file
-     * @param voteVersion the newest that a good frame has seen, 0 for none
-     * @param commitIndex the newest that the header or a good frame knows of
-     * @param lastCrc what a frame, or a segment, repeats that goes on from the end
+     * @param index the index of all entries, including the missing ones
+     * @param holes the corrupt ranges, in file order
+     * @param voteVersion the highest vote file version recorded in a valid frame; 0 for none
+     * @param commitIndex the highest commit index recorded in the header or a valid frame
+     * @param lastCrc the checksum that a following frame or segment chains to
      */
     public record Result(
             SegmentIndex index, List<CorruptRange> holes, long voteVersion, long commitIndex, int lastCrc) {}
 
     /**
-     * Examines a segment that is written to no more.
+     * Scans a sealed segment.
      *
-     * @param next the header of the one after it
-     * @throws CorruptLogException if the next segment does not follow on what is there
+     * @param next the next segment's header
+     * @throws CorruptLogException if the next segment does not continue this one
      */
     static Result ofSealed(Disk.File file, SealedSegment segment, SegmentHeader.Found found, SegmentHeader next)
             throws IOException {
@@ -72,15 +75,16 @@ public final class CorruptionScanner {
                     segment.path(),
                     segment.end(),
                     0,
-                    "the segment is not the one that its successor was made after: its last frame is another.");
+                    "the segment's last frame does not match the checksum recorded in the next"
+                            + " segment's header.");
         }
         return examination.result();
     }
 
     /**
-     * Examines the newest segment, up to where a crash may have torn it.
+     * Scans the newest segment, stopping at a write that a crash may have torn.
      *
-     * @param durableUpTo below this everything is known to have been synced, 0 if that is not known
+     * @param durableUpTo the offset below which everything is known to have been fsynced; 0 if unknown
      */
     static Result ofNewest(SegmentFile file, SegmentHeader.Found found, long durableUpTo) throws IOException {
         long size = found.header().segmentBytes();
@@ -99,7 +103,7 @@ public final class CorruptionScanner {
                         examination.scan.index().end());
                 continue;
             }
-            if (!isMarked && !isLost) { // a crash has torn it
+            if (!isMarked && !isLost) { // a torn write, not corruption
                 break;
             }
             endsInDamage = !examination.passOverDamage(durableUpTo, garbageEnd);
@@ -112,7 +116,7 @@ public final class CorruptionScanner {
         return examination.result();
     }
 
-    /** Whether the log ends here, if nothing says that it went on: frames follow one another without gaps. */
+    /** Returns whether zeros follow. Frames have no gaps, so the log ends here unless other evidence says otherwise. */
     private boolean isUnused() throws IOException {
         finder.moveTo(position());
         return finder.peek() == 0;
@@ -126,12 +130,15 @@ public final class CorruptionScanner {
         return scan.index().endOffset();
     }
 
-    /** In the newest segment there has to be something behind the damage, or enough in it. */
+    /**
+     * Skips corruption in the newest segment. Fails unless a later frame or the corrupt frame itself shows what was
+     * lost.
+     */
     private boolean passOverDamage(long durableUpTo, long garbageEnd) throws IOException {
         return passOverRecords() || passOverFrames() || passOverLastFrame(durableUpTo, garbageEnd);
     }
 
-    /** Nothing behind the damage can be read: nobody here knows up to where this member had acknowledged entries. */
+    /** Records a corrupt end of the log. How far this member had acknowledged entries is then unknown. */
     private void endsInDamage(long durableUpTo) {
         holes.add(new CorruptRange.LostFrames(
                 position(),
@@ -143,14 +150,14 @@ public final class CorruptionScanner {
                 new LogEnd(LogRepair.UNKNOWN, 0, 0)));
     }
 
-    /** Behind what is damaged comes the next frame, or else the end that the next segment knows. */
+    /** Skips corruption in a sealed segment, up to the next valid frame or to the end that the next segment records. */
     private void passOverDamage(int lastCrc, LogEnd after) throws IOException {
         if (!passOverRecords() && !passOverFrames()) {
             passOver(limit, lastCrc, after);
         }
     }
 
-    /** If the frame's head is right, it says which records there were, and those that are can be read. */
+    /** Skips a frame whose header is valid, recording each corrupt record. Its intact records stay readable. */
     private boolean passOverRecords() throws IOException {
         Frame frame = wholeFrame();
         if (frame == null || frame.header().previousCrc() != scan.lastCrc()) {
@@ -180,7 +187,7 @@ public final class CorruptionScanner {
             at += length;
         }
         if (holes.size() == known) {
-            return false; // it is not a record that is wrong
+            return false; // the problem is not in a record
         }
         LogEnd after = new LogEnd(head.lastIndexAfter(), head.term(), timeOfLast(readable, head));
         scan.passOver(head, frame.crc(), after, SegmentScanner.configurationsIn(readable));
@@ -202,7 +209,7 @@ public final class CorruptionScanner {
         }
     }
 
-    /** What the next good frame repeats of what was before it says what the damaged ones came to. */
+    /** Skips to the next valid frame, whose header says where the log ended after the corrupt frames. */
     private boolean passOverFrames() throws IOException {
         finder.moveTo(position() + FrameHeader.ALIGNMENT);
         Frame next = finder.find(limit);
@@ -210,7 +217,7 @@ public final class CorruptionScanner {
             return false;
         }
         FrameHeader head = next.header();
-        if (head.type() == FrameType.CUT) { // of what nobody knows: it belongs to the hole
+        if (head.type() == FrameType.CUT) { // the entries that it truncated are unknown, so include it in the range
             passOver(next.end(), next.crc(), head.before());
         } else {
             passOver(next.offset(), head.previousCrc(), head.before());
@@ -218,7 +225,7 @@ public final class CorruptionScanner {
         return true;
     }
 
-    /** If only the head of the last frame is damaged, its entries say where the log had come to. */
+    /** Skips the last frame if only its header is corrupt. Its entries show where the log ended. */
     private boolean passOverLastFrame(long durableUpTo, long garbageEnd) throws IOException {
         long end = Math.min(limit, FrameHeader.align(Math.max(durableUpTo, garbageEnd)));
         byte[] bytes = new byte[Math.toIntExact(end - position())];
@@ -230,13 +237,13 @@ public final class CorruptionScanner {
             return false;
         }
         LogEntry last = entries.get(entries.size() - 1);
-        passOver(frameEnd, scan.lastCrc() ^ last.crc(), SegmentScanner.endOf(last)); // nobody repeats its checksum yet
+        passOver(frameEnd, scan.lastCrc() ^ last.crc(), SegmentScanner.endOf(last)); // nothing chains to it yet
         return true;
     }
 
     /**
-     * Entries that were cut later on are nowhere any more: nobody can give them, and nobody needs them. So a hole that had some goes on up to
-     * where they were cut, and what is missing from it is what was left then.
+     * Extends each corrupt range that held later-truncated entries up to the truncation. Those entries are not needed
+     * and no member can supply them, so only the surviving entries count as missing.
      */
     private void leaveOutWhatWasCut(int lastCrc, LogEnd end) throws IOException {
         List<CorruptRange> found = List.copyOf(holes);
@@ -256,7 +263,7 @@ public final class CorruptionScanner {
         }
     }
 
-    /** The hole with all up to where its last entry was cut; null if that is still there. */
+    /** Extends a range up to the truncation of its last entry; returns null if that entry is still live. */
     private CorruptRange.@Nullable LostFrames cutLater(
             CorruptRange hole, List<CorruptRange> all, int lastCrc, LogEnd end) throws IOException {
         long at = hole.frames().endOffset();
@@ -270,7 +277,7 @@ public final class CorruptionScanner {
                 continue;
             }
             finder.moveTo(at);
-            Frame frame = Objects.requireNonNull(finder.tryHead(), "it was read before");
+            Frame frame = Objects.requireNonNull(finder.tryHead(), "the frame was readable earlier");
             FrameHeader head = frame.header();
             if (head.firstIndex() <= hole.lastIndex()) {
                 return head.type() == FrameType.CUT

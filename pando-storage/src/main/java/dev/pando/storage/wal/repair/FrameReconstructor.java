@@ -9,11 +9,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A frame of which only the head is damaged: its entries stand where they would, and say themselves which they are. */
+/**
+ * Recovers the entries of a frame whose header alone is corrupt. The records are still at their expected offsets, and
+ * each carries its own index, term and checksum.
+ */
 final class FrameReconstructor {
     private FrameReconstructor() {}
 
-    /** The entries of lost frames, if it is a single one of which only the head is damaged; empty if it is something else. */
+    /** Returns the entries of a range that is a single frame with only its header corrupt; otherwise an empty list. */
     static List<LogEntry> in(Disk.File file, long group, CorruptRange.LostFrames hole) throws IOException {
         long count = hole.after().index() - hole.before().index();
         if (count < 1 || count > hole.length() / LogEntry.HEADER_BYTES) {
@@ -28,11 +31,11 @@ final class FrameReconstructor {
     }
 
     /**
-     * Its entries, if there were so many.
+     * Decodes a frame's entries, assuming that it held {@code count} of them.
      *
-     * @param bytes from the frame's beginning on
-     * @param firstIndex the log's next index there
-     * @return empty if what stands there is something else
+     * @param bytes the bytes from the start of the frame
+     * @param firstIndex the index that the first entry must have
+     * @return empty if the bytes do not match
      */
     static List<LogEntry> entries(byte[] bytes, long group, long firstIndex, int count) {
         int position = FrameHeader.headLength(count);
@@ -53,7 +56,7 @@ final class FrameReconstructor {
         return entries;
     }
 
-    /** Its entries, however many there were; empty if what stands there is something else. */
+    /** Decodes a frame's entries, trying every possible count; empty if the bytes match none. */
     static List<LogEntry> entries(byte[] bytes, long group, long firstIndex) {
         int most = (bytes.length - FrameHeader.BYTES) / (FrameHeader.DIRECTORY_ENTRY_BYTES + LogEntry.HEADER_BYTES);
         for (int count = 1; count <= most; count++) {
@@ -65,7 +68,7 @@ final class FrameReconstructor {
         return List.of();
     }
 
-    /** Bytes up to where the next frame begins. */
+    /** Returns the aligned size of a frame that holds these entries. */
     static int length(List<LogEntry> entries) {
         int length = FrameHeader.headLength(entries.size());
         for (LogEntry entry : entries) {

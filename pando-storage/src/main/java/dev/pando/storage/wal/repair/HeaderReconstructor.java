@@ -13,20 +13,20 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the frames of a segment tell of its header, where that is damaged. If its salt is not known from elsewhere, it follows from the checksum of
- * the first frame, if that is sound; the second one shows whether it was.
+ * Derives the fields of a corrupt segment header from the segment's frames. If the salt is not known from elsewhere, it
+ * is computed from the first frame's checksum and confirmed against the second frame.
  *
- * @param key with which all frames of the segment are right
- * @param first the head of the first frame
- * @param offset where that begins: so long the header was
+ * @param key the key under which the segment's frames verify
+ * @param first the first frame's header
+ * @param offset the first frame's offset, which was the length of the segment header
  */
 record HeaderReconstructor(SegmentKey key, FrameHeader first, int offset) {
     private static final int MOST_HEADER_BYTES = 1 << 20;
 
     /**
-     * Null if the beginning of the segment's frames is damaged, too, or there is only one, and no salt fits it.
+     * Finds the first frame. Returns null if it is corrupt too, or if it is the only frame and no candidate salt fits.
      *
-     * @param salts one of which may be that of the segment
+     * @param salts candidates for the segment's salt
      */
     static @Nullable HeaderReconstructor in(Disk.File file, long group, long... salts) throws IOException {
         long size = file.size();
@@ -62,7 +62,7 @@ record HeaderReconstructor(SegmentKey key, FrameHeader first, int offset) {
         return file.read(whole, at) < length ? null : new SegmentKey(group, FrameHeader.saltOf(whole, 0, group, at));
     }
 
-    /** The first one, if all of it is sound, and the second goes on from it or need not be there. */
+    /** Returns the first frame's header if the frame is intact and, where required, the second frame chains to it. */
     private static @Nullable FrameHeader first(Disk.File file, SegmentKey key, int at, long size, boolean needsSecond)
             throws IOException {
         FrameCursor cursor = new FrameCursor(file, key, at, size, 2 * FrameHeader.MAX_SHARED_BYTES);

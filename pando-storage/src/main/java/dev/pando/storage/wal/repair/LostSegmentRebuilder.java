@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Writes a segment anew of which nothing was left, but that another one follows on. It ends where that one says. Where there were more such segments
- * than one, or nobody knows any more where it ended, its entries may not fit; then the next one first says that it ended elsewhere.
+ * Rebuilds a sealed segment that is completely lost, so that it ends where its successor's header says. The entries may
+ * not fit if several segments were lost or the end is unknown; the successor's header is then first rewritten with a
+ * new end.
  */
 record LostSegmentRebuilder(Disk disk, Path directory, long group, LogOptions options, CorruptionMap log) {
     /**
-     * Writes it.
+     * Writes the segment.
      *
-     * @param at its number in the log; not the newest
-     * @param before where the log is to go on
-     * @param entries from there on, up to the last that there were
+     * @param at its position in the list of parts; not the newest
+     * @param before the entry that the segment continues from
+     * @param entries all lost entries after that one
      */
     void put(int at, LogEnd before, List<LogEntry> entries) throws IOException {
         SealedSegment lost = Objects.requireNonNull(log.part(at).sealed());
@@ -43,18 +44,18 @@ record LostSegmentRebuilder(Disk disk, Path directory, long group, LogOptions op
                     .writeHeader(disk);
             if (!segment.write(disk, directory, options, end, lost.lastCrc())) {
                 throw new IllegalStateException(
-                        lost.path() + ": there is no room for the entries that it is made for.");
+                        lost.path() + ": the entries do not fit into the segment that was sized for them.");
             }
         }
         options.notices()
                 .info(
-                        "{}: the segment was lost, with entries {} to {}, and is there again.",
+                        "{}: rebuilt the lost segment with entries {} to {}.",
                         lost.path(),
                         before.index() + 1,
                         before.index() + entries.size());
     }
 
-    /** The newest segment that has an entry up to there; none where the log begins after that. */
+    /** Returns the newest segment with an entry up to the given one; none if the log starts after it. */
     private SegmentHeader.Predecessor predecessor(LogEnd before) {
         SealedSegment former = log.part(log.partOf(before.index())).sealed();
         return before.index() < log.part(0).firstIndex() || former == null

@@ -35,13 +35,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mends segments in place, piece by piece; a crash at any point leaves less to do. See {@code docs/storage-format.md}.
+ * Repairs a closed log's segments in place, one range at a time. A crash at any point keeps the progress made. See
+ * {@code docs/reference/storage-format.md}.
  *
- * <p>What others have is taken only if it is sure to be what stood here: a record by its checksum; whole frames by the term of their last
- * entry and of the one before them, since logs with the same entry at an index are the same up to there (the Log Matching Property, §3.5).
+ * <p>Entries from another member are accepted only if they are provably the original ones. A single record is matched
+ * by its checksum. Whole frames are matched by the terms of their last entry and of the entry before them, since logs
+ * with the same entry at an index are identical up to that index (the Log Matching Property, §3.5).
  */
 public final class OfflineLogRepair implements LogRepair {
-    /** How much further back to look for where another log and this one are the same; each time twice as far. */
+    /**
+     * The initial number of entries to step back when searching for the point where two logs match. Doubles each time.
+     */
     private static final int FIRST_STEP_BACK = 64;
 
     private final Disk disk;
@@ -51,23 +55,23 @@ public final class OfflineLogRepair implements LogRepair {
     private final LogOptions options;
     private CorruptionMap log;
 
-    /** Unknown where it is lost, and the vote with it: no leader counts then. */
+    /** This member's term; {@link #UNKNOWN} if the term and vote are lost, in which case no leader qualifies. */
     private long term;
 
-    /** What is missing from the hole that is worked at begins here: others may have to give more than it had. */
+    /** The first index to request for the current range. Stepping back can move it before the range. */
     private long askedFrom = Long.MAX_VALUE;
 
     private int stepBack = FIRST_STEP_BACK;
 
-    /** What is worked at goes on up to where more is damaged. */
+    /** Whether the current range has been extended to include later corrupt ranges. */
     private boolean isWidened;
 
-    /** The others have dropped what this member's snapshot stands for. */
+    /** Whether other members have compacted the entries that this member's snapshot covers. */
     private boolean isCoveredGone;
 
     private long progress;
 
-    /** While a snapshot is received. */
+    /** Open only while a snapshot is being received. */
     private @Nullable FileSnapshotStore snapshots;
 
     private OfflineLogRepair(Disk disk, Path groupFolder, long group, LogOptions options) throws IOException {
@@ -80,10 +84,10 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /**
-     * Reads and checks all of a log. Changes nothing.
+     * Scans and verifies a whole log. Changes nothing.
      *
-     * @param groupFolder of the group
-     * @throws CorruptLogException if more is damaged than others can help with
+     * @param groupFolder the group's directory
+     * @throws CorruptLogException if the corruption cannot be repaired from other members
      */
     public static OfflineLogRepair examine(Disk disk, Path groupFolder, long group, LogOptions options)
             throws IOException {
@@ -94,7 +98,7 @@ public final class OfflineLogRepair implements LogRepair {
         try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
             CorruptionMap examined = examined(vote.log());
             for (CorruptionMap.Part part :
-                    examined.parts()) { // what was acknowledged in a later term must not be replaced
+                    examined.parts()) { // entries acknowledged in a later term must not be replaced
                 vote.checkKnows(part.result());
             }
             vote.checkKnows(examined.snapshot().term(), 0);
@@ -153,20 +157,23 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    /** Whether nobody knows what there was, or nobody has any of it any more. */
+    /**
+     * Returns whether only a leader's log can fill a range: its contents are unknown, or no member has them any more.
+     */
     private boolean isForLeader(CorruptRange hole) {
         return hole.lastIndex() == UNKNOWN
                 || (isCoveredGone && hole.lastIndex() <= log.snapshot().index());
     }
 
-    /** Whether others have only the end of it any more: what comes after the snapshot. */
+    /** Returns whether other members have only the part of a range that follows the snapshot. */
     private boolean isHalfGone(CorruptRange hole) {
         return isCoveredGone && hole.isAcross(log.snapshot().index());
     }
 
     /**
-     * At least one entry: the last one, if all that is missing was cut here and others have come in its place. Of a leader's log also the last one
-     * that is here, which says whether the two are the same up to there.
+     * Returns the first index to request. At least one entry is requested: the range's last, if the missing entries
+     * were truncated and replaced. A request to a leader also includes the last intact entry, to check that the logs
+     * match.
      */
     private long firstAsked(CorruptRange hole) {
         if (isHalfGone(hole)) {
@@ -185,7 +192,7 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     private CorruptionMap.Damaged damaged() {
-        return Objects.requireNonNull(current(), "nothing is missing");
+        return Objects.requireNonNull(current(), "there is nothing left to repair");
     }
 
     @Override
@@ -212,8 +219,8 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /**
-     * The other log has something else there. It may be that this one had it, too: if what was damaged had been cut, and the cut is among what is
-     * damaged after it. False if there is nothing more to look for.
+     * Widens the range after a mismatch with the other log. This log may have matched after all, if the corrupt entries
+     * were truncated by a later frame that is also corrupt. Returns false if there is nothing more to try.
      */
     private boolean widen(CorruptionMap.Damaged damaged) {
         boolean isWider = !isWidened && askedFrom == Long.MAX_VALUE && log.widened(damaged) != null;
@@ -224,7 +231,7 @@ public final class OfflineLogRepair implements LogRepair {
         return isWider;
     }
 
-    /** The segment is written anew, without what the snapshot stands for. */
+    /** Rewrites the segment without the entries that the snapshot covers. */
     private boolean putAfterSnapshot(int at, CorruptRange hole, OtherLog other) throws IOException {
         boolean isSameLog = other.termBefore() == log.snapshot().term()
                 && other.termAt(hole.lastIndex()) == hole.frames().after().term();
@@ -251,19 +258,20 @@ public final class OfflineLogRepair implements LogRepair {
         if (other.termAt(hole.lastIndex()) != hole.after().term()) {
             return false;
         }
-        // No further back than what is committed, which both have: others may have dropped what is before.
+        // Do not search back past the committed base, where the logs match: other members may have compacted earlier
+        // entries.
         long committed = Math.min(log.base().index(), hole.before().index());
         boolean isAllLost = log.isAllLost(at, hole);
         long lowest = isAllLost ? committed : Math.max(log.part(at).firstIndex() - 1, committed);
         LogEnd common = lastCommon(at, hole, other, lowest);
-        if (common == null) { // what was damaged had cut entries, too, and others had come in their place
+        if (common == null) { // the corrupt frames also truncated and replaced earlier entries
             return stepBack(lowest + 1, other.firstIndex());
         }
         List<LogEntry> entries = other.after(common.index());
         return isAllLost ? putSegments(at, common, entries) : mend(at, hole, common, entries);
     }
 
-    /** Nothing is left of a segment, and maybe of others before it. */
+    /** Rebuilds a completely lost segment, which also replaces any lost segments just before it. */
     private boolean putSegments(int at, LogEnd before, List<LogEntry> entries) throws IOException {
         makeRoom();
         new LostSegmentRebuilder(disk, directory, group, options, log).put(at, before, entries);
@@ -271,7 +279,7 @@ public final class OfflineLogRepair implements LogRepair {
         return true;
     }
 
-    /** Whether there is something before these that the logs can be compared by. */
+    /** Moves the request back to find a point where the logs match. Returns false if it cannot go further. */
     private boolean stepBack(long limit, long first) {
         long earlier = Math.max(limit, first - stepBack);
         if (earlier >= first) {
@@ -295,7 +303,8 @@ public final class OfflineLogRepair implements LogRepair {
     @Override
     public boolean replaceInPart(long firstIndex, long termBefore, List<LogEntry> entries) throws IOException {
         if (damaged().hole().lastIndex() != UNKNOWN) {
-            throw new IllegalStateException("What comes after it would be lost.");
+            throw new IllegalStateException("A partial replacement is not allowed here: the entries after the corrupt range would be"
+                    + " lost.");
         }
         return replace(firstIndex, termBefore, entries, true);
     }
@@ -312,8 +321,8 @@ public final class OfflineLogRepair implements LogRepair {
         if (common == null) {
             return stepBack(base.index() + 1, firstIndex);
         }
-        if (isPart) { // the log will have come to the segment after the next one, which is not there: that is as if it
-            // were lost
+        if (isPart) { // Record a segment after the next one. It does not exist,
+            // so the end of the log still counts as lost.
             remember(new LogPosition(log.newest().header().sequence() + 2, 0));
         }
         SegmentHeader.Predecessor written = goOnInNewSegment(damaged, common, other.after(common.index()));
@@ -325,8 +334,9 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /**
-     * Up to there the log is durable, or what is not is damage that no crash has done. That has to be known before a part of it is put back: the rest
-     * may look just like a torn write then. Where term and vote are lost all of the newest segment counts as damage, whatever it looks like.
+     * Records in the vote file that the log is durable up to a position, so invalid data before it is corruption. This
+     * must precede a partial repair, after which the rest could look like a torn write. Not needed if the vote file is
+     * lost: all invalid data in the newest segment then counts as corruption.
      */
     private void remember(LogPosition durable) throws IOException {
         if (term != UNKNOWN) {
@@ -336,7 +346,9 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    /** The log ends there, and the next segment says so; all that came after it is left out, and goes. */
+    /**
+     * Truncates the log after {@code end} by writing a new segment that continues from there with the given entries.
+     */
     private SegmentHeader.Predecessor goOnInNewSegment(
             CorruptionMap.Damaged damaged, LogEnd end, List<LogEntry> entries) throws IOException {
         CorruptionMap.Part part = log.part(damaged.at());
@@ -355,7 +367,8 @@ public final class OfflineLogRepair implements LogRepair {
         SegmentHeader.Predecessor written = new RepairSegmentWriter(header, entries).write(disk, directory, options);
         options.notices()
                 .info(
-                        "{}: what was damaged at offset {}, and came after it, is now as other members have it, from entry {} on.",
+                        "{}: replaced the corrupt data at offset {} and everything after it with"
+                                + " another member's log, starting at entry {}.",
                         part.path(),
                         hole.offset(),
                         end.index() + 1);
@@ -371,7 +384,7 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    /** No log has entries of a later term than its member knows. It has not voted in that one. */
+    /** Raises the term, with no vote, because a log must not hold entries of a later term than its member's. */
     private void raiseTerm(long newest) throws IOException {
         if (newest > term) {
             try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
@@ -380,7 +393,7 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    /** The newest segment that has an entry up to there; none where the log begins after that. */
+    /** Returns the newest segment with an entry up to the given one; none if the log starts after it. */
     private SegmentHeader.Predecessor predecessor(int damagedAt, CorruptRange.LostFrames hole, LogEnd end) {
         int at = Math.min(damagedAt, log.partOf(end.index()));
         CorruptionMap.Part part = log.part(at);
@@ -427,18 +440,19 @@ public final class OfflineLogRepair implements LogRepair {
         VoteFile.Version version = new VoteFile.Version(seen + 1, new HardState(restored, self), durable);
         VoteFile.create(disk, groupFolder, group, version).close();
         options.notices()
-                .info("{}: term and vote were lost; no vote is given any more up to term {}.", groupFolder, restored);
+                .info("{}: recreated the lost vote file. This member will grant no votes up to and including"
+                        + " term {}.", groupFolder, restored);
         term = restored;
         progress++;
     }
 
-    /** What another member has of its log. */
+    /** A range of another member's log. */
     private record OtherLog(long firstIndex, long termBefore, List<LogEntry> entries) {
         long lastIndex() {
             return firstIndex + entries.size() - 1;
         }
 
-        /** Of an entry that it has, or of the one before the first. */
+        /** Returns the term of an entry in the range, or of the entry just before it. */
         long termAt(long index) {
             return index == firstIndex - 1
                     ? termBefore
@@ -451,9 +465,9 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /**
-     * The last entry up to which this log, before the hole, and the other one are the same; null if it is further back.
+     * Returns the last entry before the corrupt range at which both logs match; null if the match is further back.
      *
-     * @param lowest what is before is not looked at
+     * @param lowest the lowest index to consider
      */
     private @Nullable LogEnd lastCommon(int at, CorruptRange.LostFrames hole, OtherLog other, long lowest)
             throws IOException {
@@ -469,7 +483,7 @@ public final class OfflineLogRepair implements LogRepair {
         return null;
     }
 
-    /** The term that an entry had before the hole. */
+    /** Returns the term that an entry had before the corrupt range was written. */
     private long termBefore(int at, CorruptRange.LostFrames hole, long index) {
         if (index == log.base().index()) {
             return log.base().term();
@@ -486,7 +500,7 @@ public final class OfflineLogRepair implements LogRepair {
         return found;
     }
 
-    /** The log's end, were it cut after an entry that is here; null if that can't be read. */
+    /** Returns the end that the log would have if truncated after an entry; null if that entry is unreadable. */
     private @Nullable LogEnd endAt(CorruptRange.LostFrames hole, long index) throws IOException {
         for (LogEnd known : List.of(log.base(), hole.before())) {
             if (known.index() == index) {
@@ -497,7 +511,7 @@ public final class OfflineLogRepair implements LogRepair {
         return entry == null ? null : SegmentScanner.endOf(entry);
     }
 
-    /** Where nothing was lost but a cut, or the head of a single frame, nobody has to be asked. */
+    /** Repairs a range without other members, which works if only a truncation or a single frame header was lost. */
     private boolean mendAlone(int at, CorruptRange.LostFrames hole) throws IOException {
         LogEnd after = hole.after();
         if (after.index() <= hole.before().index() && termBefore(at, hole, after.index()) == after.term()) {
@@ -517,7 +531,7 @@ public final class OfflineLogRepair implements LogRepair {
         if (frames == null) {
             return false;
         }
-        IndexFile.empty(disk, SegmentNames.sidecarOf(part.path())); // it would lead to frames that are no more
+        IndexFile.empty(disk, SegmentNames.sidecarOf(part.path())); // it would point to replaced frames
         write(at, hole, frames);
         return true;
     }
@@ -537,7 +551,7 @@ public final class OfflineLogRepair implements LogRepair {
         }
         options.notices()
                 .info(
-                        "{}: entries {} to {} were damaged at offset {} and are as they were again.",
+                        "{}: repaired entries {} to {}, which were corrupt at offset {}.",
                         part.path(),
                         hole.firstIndex(),
                         hole.lastIndex(),
@@ -547,7 +561,7 @@ public final class OfflineLogRepair implements LogRepair {
         restart();
     }
 
-    // ---- what snapshots stand for ----
+    // ---- snapshots ----
 
     @Override
     public boolean isGone(long index) {
@@ -559,7 +573,7 @@ public final class OfflineLogRepair implements LogRepair {
         return isCovered;
     }
 
-    /** All that is damaged is of entries that a snapshot stands for. False if it can't go. */
+    /** Discards corrupt entries once the snapshot covers all of them. Returns false if they cannot be discarded. */
     private boolean beginAfterSnapshot() throws IOException {
         makeRoom();
         if (!new CorruptPrefixDropper(disk, directory, group, options, log).drop()) {
@@ -583,7 +597,7 @@ public final class OfflineLogRepair implements LogRepair {
     @Override
     public void install(SnapshotPoint point) throws IOException {
         raiseTerm(point.term());
-        Objects.requireNonNull(snapshots, "none was received").install(point);
+        Objects.requireNonNull(snapshots, "no snapshot was received").install(point);
         close();
         examineAnew();
     }
@@ -596,7 +610,7 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    // ---- for others ----
+    // ---- serving other members ----
 
     @Override
     public List<LogEntry> read(long from, long to, int maxBytes) throws IOException {

@@ -12,21 +12,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts entries where damaged frames were: in as few frames as can be, which take just the room that there is, so that nothing else in the
- * segment has to change. There is always enough: the same entries stood there before, in as many frames or more.
+ * Encodes entries as repair frames that exactly fill a corrupt range, so that nothing else in the segment changes. Uses
+ * as few frames as possible. The original entries always fit, because they were stored in at least as many frames.
  */
 final class RepairFrameEncoder {
-    /** Of a frame without entries; the last one may have twice as many. */
+    /** The maximum size of a padding frame. The last one may be twice as large. */
     private static final int MAX_EMPTY_BYTES = 16 << 20;
 
     private final SegmentKey key;
     private final CorruptRange.LostFrames hole;
     private final ByteBuffer out;
 
-    /** What the next frame repeats of the one before it. */
+    /** The checksum that the next frame chains to. */
     private int previousCrc;
 
-    /** Where the log ends before the next frame. */
+    /** The end of the log before the next frame. */
     private LogEnd end;
 
     private RepairFrameEncoder(SegmentKey key, CorruptRange.LostFrames hole, LogEnd before) {
@@ -38,11 +38,11 @@ final class RepairFrameEncoder {
     }
 
     /**
-     * What to write at the hole's offset.
+     * Returns the bytes to write at the range's offset.
      *
-     * @param before where the log is to go on: what it has after that is cut
-     * @param entries from there on, up to the last that the hole had
-     * @return null if there is no room for them: so they are others than stood there
+     * @param before the entry to continue from; later entries of the log are truncated
+     * @param entries the entries after that one, up to the range's last
+     * @return null if the entries do not fit, which proves that they are not the original ones
      */
     static @Nullable ByteBuffer encode(
             SegmentKey key, CorruptRange.LostFrames hole, LogEnd before, List<LogEntry> entries) {
@@ -61,10 +61,10 @@ final class RepairFrameEncoder {
     }
 
     /**
-     * What a single frame would say in the hole's place, if it had held entries of one term. It has the last one at least, which may be another than
-     * there was before the hole.
+     * Returns the header of a hypothetical single-term frame that covers the range. It includes at least the last
+     * entry, which may have replaced one written before the range.
      *
-     * @param firstIndex of the segment
+     * @param firstIndex the segment's first index
      */
     static FrameHeader standIn(CorruptRange.LostFrames hole, long firstIndex) {
         long first = Math.max(firstIndex, Math.min(hole.firstIndex(), hole.lastIndex()));
@@ -82,7 +82,7 @@ final class RepairFrameEncoder {
                 0);
     }
 
-    /** So much room is enough for them. */
+    /** Returns a size that is sufficient for the entries. */
     static int lengthOfAll(List<LogEntry> entries) {
         long length = 0;
         for (List<LogEntry> together : split(entries)) {
@@ -91,7 +91,7 @@ final class RepairFrameEncoder {
         return Math.toIntExact(length);
     }
 
-    /** Of one term each, and none larger than need be. */
+    /** Groups entries into frames, each of one term and within the size limit. */
     private static List<List<LogEntry>> split(List<LogEntry> entries) {
         List<List<LogEntry>> frames = new ArrayList<>();
         List<LogEntry> frame = new ArrayList<>();
@@ -124,10 +124,12 @@ final class RepairFrameEncoder {
     private void add(List<LogEntry> entries) {
         int length = lengthOf(entries);
         long left = out.remaining() - FrameHeader.align(length);
-        put(left < FrameHeader.BYTES ? out.remaining() : length, entries); // for less there can be no frame
+        put(left < FrameHeader.BYTES ? out.remaining() : length, entries); // no frame fits into less
     }
 
-    /** What room is left goes to frames without entries: none is longer than a frame may be, nor is there too little left for the last. */
+    /**
+     * Fills the remaining space with empty frames, each within the size limit and leaving enough space for the last.
+     */
     private void fill() {
         while (out.hasRemaining()) {
             int left = out.remaining();

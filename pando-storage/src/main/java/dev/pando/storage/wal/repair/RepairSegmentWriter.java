@@ -14,17 +14,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment that is written as a whole, with entries that are known from elsewhere. It gets its name when it is durable, at once or not at all.
+ * Writes a complete segment from known entries. The segment is made durable and then atomically renamed into place.
  *
- * @param header as it is to be; the file may become larger than it says
- * @param entries those that follow on it
+ * @param header the header to write; the file may become larger than it says
+ * @param entries the segment's entries
  */
 record RepairSegmentWriter(SegmentHeader header, List<LogEntry> entries) {
 
     /**
-     * Where nothing says yet how it is to end.
+     * Writes a segment whose end is not recorded anywhere yet.
      *
-     * @return what the next one is to go on from
+     * @return the predecessor for the next segment's header
      */
     SegmentHeader.Predecessor write(Disk disk, Path directory, LogOptions options) throws IOException {
         long end = length();
@@ -33,16 +33,16 @@ record RepairSegmentWriter(SegmentHeader header, List<LogEntry> entries) {
         return new SegmentHeader.Predecessor(header.sequence(), end, lastCrc);
     }
 
-    /** Bytes up to the end of the last frame, if nothing says that it is to end elsewhere. */
+    /** Returns the offset at which the last frame ends if no padding is needed. */
     long length() {
         return header.length() + (long) RepairFrameEncoder.lengthOfAll(entries);
     }
 
     /**
-     * In the place of another one, which the log, or the file with term and vote, knows to end there.
+     * Replaces a segment whose end offset is recorded in its successor's header or in the vote file.
      *
-     * @param lastCrc what the next segment repeats of the last frame; null if there is none
-     * @return false if there is no room for the entries up to there; then nothing was changed
+     * @param lastCrc the checksum that the next segment chains to; null if there is no next segment
+     * @return false if the entries do not fit before {@code end}; nothing was then changed
      */
     boolean write(Disk disk, Path directory, LogOptions options, long end, @Nullable Integer lastCrc)
             throws IOException {

@@ -11,22 +11,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left of a segment, and what is known of the rest.
+ * A possibly corrupt or lost segment, with its header as read or reconstructed.
  *
- * @param path of its file, be it there or not
- * @param found its header, as it is on disk or has to be
+ * @param path the segment's file, which may not exist
+ * @param found its header, as it is on disk or must be written
  */
 record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
     enum State {
-        /** The header is on disk. The file may be cut off behind it. */
+        /** The header on disk is valid. The rest of the file may be truncated. */
         SOUND,
-        /** The header has to be written. */
+        /** The header must be rewritten. */
         WITHOUT_HEADER,
-        /** What may be left is of no use. It stays until a segment with all that there was takes its place. */
+        /** The file is missing or unusable. Whatever is left is kept until a complete segment replaces it. */
         LOST
     }
 
-    /** A size that a file can have. */
+    /** Rounds a size up to whole blocks. */
     static long inBlocks(long bytes) {
         return (bytes + Disk.BLOCK_BYTES - 1) & -Disk.BLOCK_BYTES;
     }
@@ -39,19 +39,19 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
         return state == State.SOUND;
     }
 
-    /** The file as large as it was. */
+    /** Opens the file with its original size. */
     SegmentFile open(Disk disk) throws IOException {
         return state == State.LOST
                 ? SegmentFile.lost(path, header().segmentBytes())
                 : SegmentFile.toRepair(disk, path, header().segmentBytes());
     }
 
-    /** The same, if the next segment knows that this one had frames up to there. */
+    /** Returns this segment, enlarged if necessary to the end offset that its successor records. */
     SalvagedSegment reaching(long end) {
         return end <= header().segmentBytes() ? this : withHeader(header().withBytes(inBlocks(end)));
     }
 
-    /** Frames may go on from its checksum, so that stays. */
+    /** Returns a copy with another header. Keeps the checksum, because frames may chain to it. */
     private SalvagedSegment withHeader(SegmentHeader header) {
         return new SalvagedSegment(
                 path,
@@ -59,7 +59,7 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
                 state == State.LOST ? State.LOST : State.WITHOUT_HEADER);
     }
 
-    /** The same, if another segment is before it than its header says. */
+    /** Returns a copy with another predecessor. */
     SalvagedSegment goingOnFrom(SegmentHeader.Predecessor predecessor) {
         SegmentHeader header = header();
         return withHeader(new SegmentHeader(
@@ -73,10 +73,10 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
     }
 
     /**
-     * Makes the file as it has to be, for a segment that lacks nothing else.
+     * Restores the size, unreadable blocks and header of a segment that has no missing entries.
      *
-     * @param configuration the latest before it
-     * @param madeUp blocks that the disk could not read when it was examined
+     * @param configuration the latest configuration before the segment
+     * @param madeUp the blocks that were unreadable during the scan
      */
     void restore(Disk disk, @Nullable LogEntry configuration, List<Long> madeUp, Notices notices) throws IOException {
         try (SegmentFile file = open(disk)) {
@@ -85,7 +85,7 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
         }
         if (state == State.WITHOUT_HEADER) {
             withHeader(header().withConfiguration(configuration)).writeHeader(disk);
-            notices.info("{}: the segment's header was damaged, and is there again.", path);
+            notices.info("{}: repaired the corrupt segment header.", path);
         }
     }
 

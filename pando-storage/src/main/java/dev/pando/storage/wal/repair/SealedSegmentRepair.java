@@ -25,31 +25,32 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mends a sealed segment in place while the log is in use. The term of each entry is known, so an entry with the right index and term is the one
- * that stood there, whoever gives it (the Log Matching Property, §3.5). What the log has dropped is left as it is.
+ * Repairs a sealed segment in place while the log is open. The term of every entry is known, so an entry with the right
+ * index and term is the original, whichever member supplies it (the Log Matching Property, §3.5). Compacted entries are
+ * not repaired.
  */
 public final class SealedSegmentRepair implements LiveRepair {
     private final Disk disk;
     private final SegmentChain chain;
     private final SealedSegmentCache sealedSegments;
 
-    /** Of the whole log, as it is now. */
+    /** The current terms of the whole log. */
     private final TermIndex terms;
 
     private final Path path;
 
-    /** Where something was put back last; -1 before. */
+    /** The offset of the most recent repair; -1 before the first. */
     private long mendedAt = -1;
 
-    /** What was asked for last; null before. */
+    /** The most recently requested range; null before the first. */
     private @Nullable Damaged damaged;
 
     /**
-     * Where the segment has to be mended.
+     * A part of the segment that needs repair.
      *
-     * @param holes a stretch of frames, or records of one frame
-     * @param common the last entry before the stretch that stays; null for records
-     * @param missing what it takes
+     * @param holes one range of lost frames, or adjacent records of one frame
+     * @param common the last live entry before the lost frames; null for records
+     * @param missing the entries to fetch
      */
     private record Damaged(
             SealedSegment segment,
@@ -78,14 +79,14 @@ public final class SealedSegmentRepair implements LiveRepair {
         }
     }
 
-    /** Compaction may take the file away at any time. */
+    /** Checks that a missing file was deleted by compaction, which can happen at any time. */
     private void checkIsDropped() throws CorruptLogException {
         if (chain.sealedAt(path) != null) {
             throw new CorruptLogException(path, 0, 0, "the file is missing.");
         }
     }
 
-    /** Mends what can be mended without others; null if nothing is left then. */
+    /** Repairs what it can locally, and returns the first range that must be fetched; null if there is none. */
     private @Nullable Damaged firstToBeGot() throws IOException {
         while (true) {
             SegmentChain.Sealed sealed = chain.sealedAt(path);
@@ -113,7 +114,7 @@ public final class SealedSegmentRepair implements LiveRepair {
 
     private void become(SealedSegment segment, CorruptionScanner.Result found) throws IOException {
         sealedSegments.become(segment, found.index(), found.holes().isEmpty());
-        if (!chain.contains(segment)) { // it was dropped just before
+        if (!chain.contains(segment)) { // it was just deleted
             sealedSegments.forget(segment);
             sealedSegments.distrust(segment);
         }
@@ -126,7 +127,7 @@ public final class SealedSegmentRepair implements LiveRepair {
         return CorruptionScanner.ofSealed(file, segment, header, sealed.next());
     }
 
-    /** What has rotted on the disk may still be right in the system's cache, which whoever reads the log is given. */
+    /** Rewrites a range from the page cache, which may still hold good data after the disk's copy was corrupted. */
     private boolean writeAgain(SegmentChain.Sealed sealed, Damaged lost) throws IOException {
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
             List<CorruptRange> alsoInCache = examine(file, sealed).holes();
@@ -147,7 +148,7 @@ public final class SealedSegmentRepair implements LiveRepair {
         return true;
     }
 
-    /** What is damaged of what the log still has. */
+    /** Returns the first corrupt range that affects live entries; null if there is none. */
     private @Nullable Damaged first(SealedSegment segment, CorruptionScanner.Result found) throws IOException {
         long base = chain.base().index();
         List<CorruptRange> holes = found.holes().stream()
@@ -158,7 +159,8 @@ public final class SealedSegmentRepair implements LiveRepair {
         }
         if (holes.get(0).offset() == mendedAt) {
             throw new CorruptLogException(
-                    path, mendedAt, holes.get(0).firstIndex(), "the disk does not keep what is written there.");
+                    path, mendedAt, holes.get(0).firstIndex(), "the data is corrupt again after being repaired: the disk does not retain writes"
+                            + " at this offset.");
         }
         if (holes.get(0) instanceof CorruptRange.LostFrames frames) {
             LogEnd common = lastCommon(segment, found.index(), frames);
@@ -174,7 +176,10 @@ public final class SealedSegmentRepair implements LiveRepair {
         return new Damaged(segment, records, null, missing);
     }
 
-    /** Damaged records of one frame with none between them that is not: others may have lost just that one. */
+    /**
+     * Returns the first run of adjacent corrupt records in one frame. Intact records are left out of a request, because
+     * other members may have lost exactly those.
+     */
     private static List<CorruptRange> neighbours(List<CorruptRange> holes) {
         CorruptRange first = holes.get(0);
         int count = 1;
@@ -187,7 +192,7 @@ public final class SealedSegmentRepair implements LiveRepair {
         return holes.subList(0, count);
     }
 
-    /** Where what is lost may have cut entries and put others in their place, the log says which of those before it are still there. */
+    /** Returns the last live entry before lost frames, which may have truncated and replaced earlier entries. */
     private LogEnd lastCommon(SealedSegment segment, SegmentIndex index, CorruptRange.LostFrames hole)
             throws IOException {
         for (long at = Math.min(hole.before().index(), hole.after().index()); at >= segment.firstIndex(); at--) {
@@ -199,7 +204,9 @@ public final class SealedSegmentRepair implements LiveRepair {
         return segment.header().before();
     }
 
-    /** The log's end, were it cut after an entry before the hole; null if that can't be read. */
+    /**
+     * Returns the end that the log would have if truncated after an entry before the range; null if it is unreadable.
+     */
     private @Nullable LogEnd endAt(SealedSegment segment, SegmentIndex index, CorruptRange.LostFrames hole, long at)
             throws IOException {
         for (LogEnd known : List.of(hole.before(), hole.after())) {
@@ -224,7 +231,7 @@ public final class SealedSegmentRepair implements LiveRepair {
         return found;
     }
 
-    /** Where nothing was lost but a cut, or the head of a single frame, nobody has to be asked. */
+    /** Repairs a range without other members, which works if only a truncation or a single frame header was lost. */
     private boolean mendAlone(Damaged lost) throws IOException {
         LogEnd common = lost.common();
         if (common == null || !(lost.holes().get(0) instanceof CorruptRange.LostFrames frames)) {
@@ -247,7 +254,7 @@ public final class SealedSegmentRepair implements LiveRepair {
 
     @Override
     public boolean put(List<LogEntry> entries) throws IOException {
-        Damaged lost = Objects.requireNonNull(damaged, "nothing is missing");
+        Damaged lost = Objects.requireNonNull(damaged, "there is nothing left to repair");
         try {
             return chain.sealedAt(path) == null || (areOfTheLog(entries, lost.missing()) && put(lost, entries));
         } catch (NoSuchFileException e) {
@@ -264,7 +271,7 @@ public final class SealedSegmentRepair implements LiveRepair {
         return putRecords(lost, entries);
     }
 
-    /** Just those that are missing, with the terms that the log knows them by. */
+    /** Returns whether the entries are exactly the missing ones, with the terms that the log records for them. */
     private boolean areOfTheLog(List<LogEntry> entries, Missing missing) {
         if (entries.size() != missing.lastIndex() + 1 - missing.firstIndex()) {
             return false;
@@ -306,7 +313,7 @@ public final class SealedSegmentRepair implements LiveRepair {
         if (frames == null) {
             return false;
         }
-        IndexFile.empty(disk, segment.sidecar()); // it would lead to frames that are no more, also after a crash
+        IndexFile.empty(disk, segment.sidecar()); // it would point to replaced frames, even after a crash
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
             file.write(frames, hole.offset());
             file.sync();

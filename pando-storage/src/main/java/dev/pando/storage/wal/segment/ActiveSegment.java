@@ -6,17 +6,17 @@ import dev.pando.storage.wal.format.SegmentIndex;
 import java.nio.file.Path;
 
 /**
- * The segment that is written to.
+ * The segment that is being appended to.
  *
- * @param path of its file
- * @param file open; this holds one use of it
- * @param header its header
- * @param firstFrame where its first frame begins
- * @param index of its durable frames; guarded by the {@link SegmentChain}
+ * @param path the segment's file
+ * @param file the open file; this record holds one reference to it
+ * @param header the segment's header
+ * @param firstFrame the offset of its first frame
+ * @param index the index of its durable frames; guarded by the {@link SegmentChain}
  */
 public record ActiveSegment(Path path, RefCountedFile file, SegmentHeader header, long firstFrame, SegmentIndex index) {
 
-    /** What it is once nothing more is written to it. */
+    /** Returns the metadata that this segment has once it is sealed. */
     public SealedSegment sealed(int lastCrc) {
         long limitIndex = index.end().index() + 1;
         return new SealedSegment(

@@ -19,19 +19,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads entries by index: one read of the disk for about 64 KiB, or for a larger entry. Thread-safe. */
+/** Reads entries by index, using one disk read per about 64 KiB, or per larger entry. Thread-safe. */
 public final class LogReader {
-    /** Enough for what lies between two points of an index, unless it is a single large entry or was mostly cut. */
+    /** Covers the span between two index points, unless that is one large entry or mostly truncated entries. */
     private static final int WINDOW_BYTES = SegmentIndex.INTERVAL_BYTES + 2 * FrameHeader.MAX_SHARED_BYTES;
 
-    /** Of one read past the system's cache, where nothing is read ahead. */
+    /** The size of one direct read. Larger, because direct I/O has no read-ahead. */
     private static final int UNCACHED_WINDOW_BYTES = 252 << 10;
 
     private final Disk disk;
     private final SegmentChain chain;
     private final SealedSegmentCache sealedSegments;
 
-    /** Of the whole log, as it is now. */
+    /** The current terms of the whole log. */
     private final TermIndex terms;
 
     public LogReader(Disk disk, SegmentChain chain, SealedSegmentCache sealedSegments, TermIndex terms) {
@@ -41,7 +41,7 @@ public final class LogReader {
         this.terms = terms;
     }
 
-    /** As {@link dev.pando.storage.LogStore#read} says. */
+    /** See {@link dev.pando.storage.LogStore#read}. */
     public List<LogEntry> read(long from, long to, int maxBytes) throws IOException {
         Entries.Builder found = new Entries.Builder();
         long room = maxBytes;
@@ -60,7 +60,7 @@ public final class LogReader {
         return found.build();
     }
 
-    /** How many from the first on have no more than so many bytes together. */
+    /** Returns how many leading entries fit into {@code maxBytes}. */
     private static int sizeWithin(List<LogEntry> entries, long maxBytes) {
         int size = 0;
         long room = maxBytes;
@@ -71,7 +71,7 @@ public final class LogReader {
         return size;
     }
 
-    /** As {@link dev.pando.storage.LogStore#readOnce} says. */
+    /** See {@link dev.pando.storage.LogStore#readOnce}. */
     public List<LogEntry> readOnce(long from, long to, int maxBytes) throws IOException {
         List<LogEntry> found = chain.locate(from) instanceof SegmentChain.InSealed sealed
                 ? readUncached(sealed.segment(), from, to, maxBytes)
@@ -79,7 +79,7 @@ public final class LogReader {
         return found.isEmpty() ? read(from, to, maxBytes) : found;
     }
 
-    /** Empty where anything is out of the ordinary: {@link #read} sees to that. */
+    /** Reads with direct I/O. Returns an empty list on any problem, which {@link #read} then handles. */
     private List<LogEntry> readUncached(SealedSegment segment, long from, long to, int maxBytes) {
         try {
             List<SegmentIndex.Span> spans = spansWithin(segment, from, to, maxBytes);
@@ -100,14 +100,16 @@ public final class LogReader {
                 cursor.moveTo(span.offset());
                 found.addAll(readFrames(cursor, segment.path(), span, from + found.size(), to));
                 if (from + found.size() < span.limitIndex()) {
-                    break; // at damage, or at the last that is wanted
+                    break; // stopped at corruption, or at the last requested entry
                 }
             }
         }
         return found.build();
     }
 
-    /** Those with these entries, as many as so many bytes of the file hold; none of a segment that is known to be damaged. */
+    /**
+     * Returns the spans of these entries that fit into {@code maxBytes}; none if the segment is known to be corrupt.
+     */
     private List<SegmentIndex.Span> spansWithin(SealedSegment segment, long from, long to, int maxBytes)
             throws IOException {
         SealedSegmentCache.Open open = sealedSegments.acquire(segment);
@@ -127,7 +129,7 @@ public final class LogReader {
         return spans;
     }
 
-    /** Entries from an index on, as far as one read goes; empty if the log has none. */
+    /** Reads as many entries as one read returns; empty if the log does not hold the first. */
     private List<LogEntry> readSpan(long from, long to) throws IOException {
         while (true) {
             SegmentChain.Location location = chain.locate(from);
@@ -143,7 +145,7 @@ public final class LogReader {
             } catch (NoSuchFileException e) {
                 if (chain.contains(segment)) {
                     throw new CorruptLogException(segment.path(), 0, from, "the file is missing.");
-                } // else it was dropped after a cut, and the entry is elsewhere or gone
+                } // Otherwise the segment was deleted after a truncation, and the entry has moved or is gone.
             }
         }
     }
@@ -170,7 +172,10 @@ public final class LogReader {
         }
     }
 
-    /** Where a cut is lost, what it had cut still seems to be there: only those before it are given out. */
+    /**
+     * Returns the leading entries that are still live. If a truncation frame is lost, truncated entries still seem
+     * present.
+     */
     private List<LogEntry> ofTheLog(List<LogEntry> found, SealedSegment segment, SegmentIndex.Span span)
             throws CorruptLogException {
         int count = 0;
@@ -182,15 +187,15 @@ public final class LogReader {
         }
         if (count == 0) {
             throw new CorruptLogException(
-                    segment.path(), span.offset(), found.get(0).index(), "what took the entry's place is lost.");
+                    segment.path(), span.offset(), found.get(0).index(), "this entry was overwritten, and the entry that replaced it is lost.");
         }
         return found.subList(0, count);
     }
 
     /**
-     * Reads entries of one segment.
+     * Reads entries from one segment.
      *
-     * @throws CorruptLogException if the first of them is damaged
+     * @throws CorruptLogException if the first entry is corrupt
      */
     public static List<LogEntry> readFrames(
             Disk.File file, Path path, SegmentKey key, SegmentIndex.Span span, long from, long to) throws IOException {
@@ -210,16 +215,16 @@ public final class LogReader {
             if (found.size() == 0) {
                 throw new CorruptLogException(path, e.offset(), e.index() > 0 ? e.index() : from, e.what());
             }
-            return found.build(); // whoever reads on from there is told
+            return found.build(); // the next read reports the corruption
         }
         List<LogEntry> entries = found.build();
         if (entries.isEmpty() || entries.get(0).index() != from) {
-            throw new CorruptLogException(path, span.offset(), from, "the entry is not where it should be.");
+            throw new CorruptLogException(path, span.offset(), from, "the entry was not found at its indexed offset.");
         }
         return entries;
     }
 
-    /** An entry that the log has. */
+    /** Reads an entry that the log is known to hold. */
     public LogEntry readOne(long index) throws IOException {
         return read(index, index, Integer.MAX_VALUE).get(0);
     }

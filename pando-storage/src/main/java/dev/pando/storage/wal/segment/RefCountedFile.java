@@ -4,12 +4,12 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
 import java.io.IOException;
 
-/** An open file that several threads use; closed when the last of them has released it. */
+/** A reference-counted open file, shared between threads and closed when the last reference is released. */
 public final class RefCountedFile {
     private final Disk.File file;
     private int users = 1; // guarded by this
 
-    /** Whoever makes it is its first user. */
+    /** The caller holds the first reference. */
     public RefCountedFile(Disk.File file) {
         this.file = file;
     }
@@ -18,7 +18,7 @@ public final class RefCountedFile {
         return file;
     }
 
-    /** One more user, unless there is none any more. */
+    /** Adds a reference. Fails if the file is already closed. */
     synchronized RefCountedFile retain() throws IOException {
         if (users == 0) {
             throw new StorageException("The log is closed.");

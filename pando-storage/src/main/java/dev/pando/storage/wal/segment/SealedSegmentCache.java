@@ -18,8 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The few sealed segments that were read last, open and with their indexes, so that memory and file handles don't grow
- * with the log. Thread-safe.
+ * An LRU cache of open sealed segments and their indexes, so that memory and file handles do not grow with the log.
+ * Thread-safe.
  */
 public final class SealedSegmentCache implements AutoCloseable {
     private static final int KEPT_OPEN = 8;
@@ -30,10 +30,10 @@ public final class SealedSegmentCache implements AutoCloseable {
     private boolean closed; // guarded by this
 
     /**
-     * A segment that can be read.
+     * An open segment.
      *
-     * @param file to be released by whoever asked for it
-     * @param isWhole if not, the index may lead to entries that others have taken the place of, and to damage
+     * @param file the open file, which the caller must release
+     * @param isWhole whether the segment is intact; if not, the index may point to replaced or corrupt entries
      */
     record Open(RefCountedFile file, SegmentIndex index, boolean isWhole) {}
 
@@ -43,9 +43,9 @@ public final class SealedSegmentCache implements AutoCloseable {
     }
 
     /**
-     * Opens a segment, or finds it open.
+     * Returns an open segment, opening it if necessary.
      *
-     * @throws NoSuchFileException if it was dropped meanwhile
+     * @throws NoSuchFileException if the segment has been deleted
      */
     synchronized Open acquire(SealedSegment segment) throws IOException {
         if (closed) {
@@ -85,15 +85,16 @@ public final class SealedSegmentCache implements AutoCloseable {
         }
     }
 
-    /** Something in a segment is damaged: without its sidecar the next start reads all of it, and finds out what. */
+    /** Deletes a corrupt segment's index file, so that the next start scans the segment and finds the corruption. */
     public void distrust(SealedSegment segment) throws IOException {
         disk.delete(segment.sidecar());
     }
 
     /**
-     * A segment was examined: this is where its entries are, be they all or not. Those that are there can be read, whatever else is damaged.
+     * Installs the index from a corruption scan, so that the segment's intact entries stay readable.
      *
-     * @param isWhole whether it can be read as a whole; if not, the next start may have to find that out
+     * @param isWhole whether the segment is intact; if not, no index file is written, so that the next start can find
+     *     the corruption
      */
     public synchronized void become(SealedSegment segment, SegmentIndex index, boolean isWhole) throws IOException {
         forget(segment);
@@ -108,7 +109,7 @@ public final class SealedSegmentCache implements AutoCloseable {
         evict();
     }
 
-    /** A segment was dropped from the log. */
+    /** Evicts a segment that was removed from the log. */
     public synchronized void forget(SealedSegment segment) throws IOException {
         Open leaving = open.remove(segment.sequence());
         if (leaving != null) {
@@ -126,9 +127,9 @@ public final class SealedSegmentCache implements AutoCloseable {
     }
 
     /**
-     * Makes a sealed segment's index by reading all of it.
+     * Rebuilds a sealed segment's index by scanning the whole segment.
      *
-     * @throws CorruptLogException if anything in it is damaged
+     * @throws CorruptLogException if any part of the segment is corrupt
      */
     public static SegmentIndex rebuild(Disk.File file, SealedSegment segment) throws IOException {
         SegmentHeader.Found found =
@@ -141,25 +142,26 @@ public final class SealedSegmentCache implements AutoCloseable {
                     segment.path(),
                     problem.offset(),
                     problem.index() > 0 ? problem.index() : result.index().end().index() + 1,
-                    "in a segment that was complete, " + problem.what());
+                    "in a sealed segment, " + problem.what());
         }
         if (result.lastCrc() != segment.lastCrc()) {
             throw new CorruptLogException(
                     segment.path(),
                     segment.end(),
                     0,
-                    "the segment is not the one that its successor was made after: its last frame is another.");
+                    "the segment's last frame does not match the checksum recorded in the next"
+                            + " segment's header.");
         }
         return result.index();
     }
 
-    /** Failing to is no harm: whoever needs it makes it anew. */
+    /** Writes an index file. A failure is harmless, because the index is rebuilt when needed. */
     public static void writeSidecar(Disk disk, SealedSegment segment, SegmentIndex index, Notices notices) {
         try {
             IndexFile.write(disk, segment, index);
         } catch (IOException e) {
             notices.info(
-                    "Could not write {}: {}. It will be made anew when it is needed.", segment.sidecar(), e.toString());
+                    "Could not write the index file {}: {}. It will be rebuilt when needed.", segment.sidecar(), e.toString());
         }
     }
 }

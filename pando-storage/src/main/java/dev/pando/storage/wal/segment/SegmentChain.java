@@ -13,16 +13,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments that make up the log: sealed ones, and the active one at the end. Says for an index where its newest copy
- * is. The log writer changes it, after what it says has become durable; any thread may ask.
+ * The segments that make up the log: the sealed ones, then the active one. Locates the newest copy of an entry. The log
+ * writer updates it after each change is durable; any thread may read it.
  */
 public final class SegmentChain {
-    /** Ascending, without gaps: each one's limit is the first index of the next. */
+    /** Ascending and contiguous: each segment's limit is the next one's first index. */
     private final List<SealedSegment> sealed;
 
     private ActiveSegment active;
 
-    /** Entries up to here are given out no more, though their segment may still have them; {@link LogEnd#EMPTY} where there are none. */
+    /**
+     * Entries up to here are no longer served, although a segment may still hold them; {@link LogEnd#EMPTY} if none.
+     */
     private LogEnd givenUp = LogEnd.EMPTY;
 
     public SegmentChain(List<SealedSegment> sealed, ActiveSegment active) {
@@ -31,26 +33,26 @@ public final class SegmentChain {
     }
 
     /**
-     * A sealed segment.
+     * A sealed segment and its successor.
      *
-     * @param next header of the one after it, without the configuration
+     * @param next the next segment's header, without the configuration
      */
     public record Sealed(SealedSegment segment, SegmentHeader next) {}
 
-    /** Where to read an entry. */
+    /** The location of an entry. */
     sealed interface Location {}
 
-    /** In a segment that is written to no more. */
+    /** A location in a sealed segment. */
     record InSealed(SealedSegment segment) implements Location {}
 
     /**
-     * In the active segment.
+     * A location in the active segment.
      *
-     * @param file to be released by whoever asked
+     * @param file the open file, which the caller must release
      */
     record InActive(RefCountedFile file, Path path, SegmentKey key, SegmentIndex.Span span) implements Location {}
 
-    /** Where the log stood before the first entry that is stored. */
+    /** Returns the end of the log before the first stored entry. */
     public synchronized LogEnd base() {
         LogEnd before = sealed.isEmpty()
                 ? active.header().before()
@@ -58,12 +60,12 @@ public final class SegmentChain {
         return givenUp.index() > before.index() ? givenUp : before;
     }
 
-    /** Nothing up to there is given out any more. */
+    /** Stops serving the entries up to and including the given one. */
     public synchronized void giveUpTo(LogEnd end) {
         givenUp = end;
     }
 
-    /** Up to the last frame of each segment. */
+    /** Returns the total size of the segments, each up to its last frame. */
     public synchronized long bytes() {
         long bytes = active.index().endOffset();
         for (SealedSegment segment : sealed) {
@@ -73,10 +75,10 @@ public final class SegmentChain {
     }
 
     /**
-     * Takes segments away from the beginning, never the active one.
+     * Removes segments from the start of the log. Never removes the active segment.
      *
-     * @param upTo all entries of these segments are at this index or before
-     * @return which, oldest first
+     * @param upTo only segments with no entry after this index are removed
+     * @return the removed segments, oldest first
      */
     public synchronized List<SealedSegment> dropUpTo(long upTo) {
         int count = 0;
@@ -90,10 +92,10 @@ public final class SegmentChain {
     }
 
     /**
-     * Puts a new segment in the place of all others.
+     * Replaces all segments with a new active one.
      *
-     * @param former the active one until now, sealed
-     * @return all others, oldest first
+     * @param former the previous active segment, now sealed
+     * @return the replaced segments, oldest first
      */
     public synchronized List<SealedSegment> restart(SealedSegment former, ActiveSegment next) {
         List<SealedSegment> dead = new ArrayList<>(sealed);
@@ -103,7 +105,7 @@ public final class SegmentChain {
         return dead;
     }
 
-    /** Null if the log has no such entry. */
+    /** Locates an entry; returns null if the log does not hold it. */
     synchronized @Nullable Location locate(long index) throws IOException {
         if (index < firstIndex() || index > active.index().end().index()) {
             return null;
@@ -134,7 +136,7 @@ public final class SegmentChain {
         return base().index() + 1;
     }
 
-    /** The sealed segment of this file; null if it is none, or was dropped. */
+    /** Returns the sealed segment stored in a file; null if there is none or it was removed. */
     public synchronized @Nullable Sealed sealedAt(Path path) {
         for (int i = 0; i < sealed.size(); i++) {
             if (sealed.get(i).path().equals(path)) {
@@ -147,7 +149,10 @@ public final class SegmentChain {
         return null;
     }
 
-    /** The first sealed segment with a higher number that is not given up in part; null if there is none. */
+    /**
+     * Returns the first sealed segment with a higher sequence number whose entries are all served; null if there is
+     * none.
+     */
     public synchronized @Nullable SealedSegment sealedAfter(long sequence) {
         return sealed.stream()
                 .filter(segment -> segment.sequence() > sequence && segment.firstIndex() > givenUp.index())
@@ -163,12 +168,12 @@ public final class SegmentChain {
         return active;
     }
 
-    /** Takes note of a frame of the active segment. */
+    /** Adds a frame to the active segment's index. */
     public synchronized void apply(FrameHeader frame, long offset, LogEnd after, List<Long> configurationIndexes) {
         active.index().apply(frame, offset, after, configurationIndexes);
     }
 
-    /** Which segment a new one with this first index would follow: the newest that has an entry below it. */
+    /** Returns the predecessor for a new segment with this first index: the newest segment with an entry below it. */
     public synchronized @Nullable SealedSegment newestBelow(long firstIndex, @Nullable SealedSegment candidate) {
         if (candidate != null
                 && candidate.firstIndex() < firstIndex
@@ -184,10 +189,10 @@ public final class SegmentChain {
     }
 
     /**
-     * Puts a new segment at the end.
+     * Appends a new active segment.
      *
-     * @param former the active one until now, sealed
-     * @return segments that have no live entry any more
+     * @param former the previous active segment, now sealed
+     * @return the segments that no longer have live entries
      */
     public synchronized List<SealedSegment> roll(SealedSegment former, ActiveSegment next) {
         List<SealedSegment> dead = new ArrayList<>();

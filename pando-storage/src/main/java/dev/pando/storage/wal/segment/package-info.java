@@ -1,4 +1,4 @@
-/** Open segments, and reads from them. */
+/** Tracks the log's open segments and reads entries from them. */
 @NullMarked
 package dev.pando.storage.wal.segment;
 

@@ -9,8 +9,8 @@ import dev.pando.storage.wal.format.SegmentKey;
 import java.io.IOException;
 
 /**
- * Follows a segment's frames from one to the next, and goes on behind whatever is none. A frame is believed by its checksum alone,
- * which begins with the segment's salt: nothing else passes for one, wherever it is looked for.
+ * Reads a segment's frames in order, skipping over invalid bytes. The checksum alone identifies a frame: it is seeded
+ * with the segment's salt, so no other data passes as a frame at any offset.
  */
 final class LenientFrameReader {
     private static final int WINDOW_BYTES = 1 << 20;
@@ -23,20 +23,20 @@ final class LenientFrameReader {
         this.limit = limit;
     }
 
-    /** Is told what there is, in the order of the file. */
+    /** Receives the frames and gaps in file order. */
     interface Visitor {
-        /** A frame whose head is right. Its entries may not be. */
+        /** Reports a frame whose header is valid. Its entries may still be corrupt. */
         void frame(Frame frame) throws IOException;
 
-        /** Bytes that are no frame, though frames follow or they are not all zeros. */
+        /** Reports bytes that are not a frame and are not just the trailing zeros of the segment. */
         void gap(long from, long to, BadFrameException why) throws IOException;
     }
 
     /**
-     * Reads from one offset to another.
+     * Reads a range of the file.
      *
-     * @param from where a frame begins, if all is well
-     * @param limit where the bytes that may be read end
+     * @param from the expected offset of a frame
+     * @param limit the file offset at which reading stops
      */
     static void run(Disk.File file, SegmentKey key, long from, long limit, Visitor visitor) throws IOException {
         if (from < limit) {
@@ -57,7 +57,7 @@ final class LenientFrameReader {
         }
     }
 
-    /** Goes to the next frame, or to the end if there is none. */
+    /** Advances to the next valid frame, or to the end if there is none. */
     private void skip(BadFrameException why, Visitor visitor) throws IOException {
         long from = cursor.position();
         long end = from;

@@ -17,7 +17,9 @@ import java.nio.file.NoSuchFileException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads sealed segments and the snapshot, one after the other. What is dropped meanwhile is no matter. */
+/**
+ * Verifies the sealed segments and then the snapshot. Skips files that are deleted in the meantime. Not thread-safe.
+ */
 public final class LogScrubber implements Scrub {
     private static final int PIECE_BYTES = 256 << 10;
 
@@ -25,17 +27,17 @@ public final class LogScrubber implements Scrub {
     private final SegmentChain chain;
     private final FileSnapshotStore snapshots;
 
-    /** The last segment that was looked at since it began anew. */
+    /** The last segment visited in the current pass. */
     private long sequence;
 
     private boolean isSnapshotDone;
 
-    /** What is being read; null between two files. */
+    /** The file being verified; null between files. */
     private @Nullable Checked checked;
 
-    /** One file. */
+    /** A file being verified. */
     private interface Checked extends AutoCloseable {
-        /** How many bytes it has read; 0 at the end. */
+        /** Verifies the next chunk and returns its size; 0 at the end. */
         long readOn() throws IOException;
 
         @Override
@@ -141,7 +143,7 @@ public final class LogScrubber implements Scrub {
                 throw new CorruptLogException(segment.path(), problem.offset(), problem.index(), problem.what());
             }
             if (end == segment.end() && scan.lastCrc() != segment.lastCrc()) {
-                throw new CorruptLogException(segment.path(), end, 0, "its last frame is another than the log knows.");
+                throw new CorruptLogException(segment.path(), end, 0, "the segment's last frame does not match the checksum that the log has recorded for it.");
             }
         }
 
@@ -151,7 +153,9 @@ public final class LogScrubber implements Scrub {
         }
     }
 
-    /** Whoever reads a snapshot keeps its file: one that another has taken the place of is left alone. */
+    /**
+     * Verifies a snapshot. Stops early if it is superseded, because an open reader keeps the file from being deleted.
+     */
     private final class CheckedSnapshot implements Checked {
         private final SnapshotStore.Reader reader;
         private final ByteBuffer content = ByteBuffer.allocate(64 << 10);

@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's log, and its term and vote, read from the first byte to the last for whoever looks after a member that does not run.
- * Unlike a start it reads every segment, goes on behind whatever is damaged, and changes nothing.
+ * Verifies every byte of a stopped member's log and vote file. Unlike start-up recovery, it reads every segment in
+ * full, continues past corruption, and changes nothing.
  */
 public final class LogVerifier {
     private final Disk disk;
@@ -32,12 +32,12 @@ public final class LogVerifier {
     private final Path log;
     private final long group;
 
-    /** Entries up to here may be missing, since a snapshot has what they came to. */
+    /** Entries up to this index may be absent, because a snapshot covers them. */
     private final long coveredUpTo;
 
     private final TreeMap<Long, SegmentVerifier> segments = new TreeMap<>();
 
-    /** Of the segments that the log consists of, as far as that can be told; the others are left over. */
+    /** The segments that appear to be part of the log. The others are leftovers. */
     private final List<SegmentVerifier> live = new ArrayList<>();
 
     private final List<SurveyedFile> files = new ArrayList<>();
@@ -53,9 +53,9 @@ public final class LogVerifier {
     }
 
     /**
-     * Reads all of it.
+     * Verifies the whole log.
      *
-     * @param coveredUpTo entries up to here may be missing, since a snapshot has what they came to; 0 for none
+     * @param coveredUpTo the last index that a snapshot covers, up to which entries may be absent; 0 for none
      */
     public static LogVerifier of(Disk disk, Path groupFolder, long group, long coveredUpTo) throws IOException {
         LogVerifier survey = new LogVerifier(disk, groupFolder, group, coveredUpTo);
@@ -86,8 +86,9 @@ public final class LogVerifier {
                                 0,
                                 0,
                                 copies.damaged()
-                                        + " of its 4 copies are damaged: by a crash while they were written, or by the"
-                                        + " disk; they are replaced as the member goes on."));
+                                        + " of the 4 copies of the term and vote are corrupt, because of a crash"
+                                        + " during a write or a disk fault; the member overwrites them as it"
+                                        + " runs."));
                 files.add(new SurveyedFile(path, size, holds, findings));
             } catch (StorageException e) {
                 files.add(new SurveyedFile(path, size, "term and vote", List.of(Finding.of(e, path))));
@@ -101,7 +102,7 @@ public final class LogVerifier {
         return new SurveyedFile(path, 0, holds, List.of(Finding.damage(path, 0, 0, what)));
     }
 
-    /** Finds out which segments make up the log, from the newest back. */
+    /** Determines which segments make up the log, from the newest backwards. */
     private void follow() throws IOException {
         if (segments.isEmpty()) {
             return;
@@ -110,7 +111,7 @@ public final class LogVerifier {
         newest.isNewest(durable.within(newest.sequence()));
         if (durable.sequence() > newest.sequence()) {
             Path path = SegmentNames.log(log, durable.sequence());
-            joins.add(Finding.damage(path, 0, 0, "the file is missing, and the log had come to it."));
+            joins.add(Finding.damage(path, 0, 0, "the file is missing, although the vote file records that the log reached this segment."));
         }
         @Nullable SegmentVerifier next = newest;
         while (next != null) {
@@ -122,7 +123,7 @@ public final class LogVerifier {
         }
     }
 
-    /** The segment that one continues; where its header is damaged, the one before it by number. */
+    /** Returns a segment's predecessor; if its header is corrupt, the previous segment by sequence number. */
     private @Nullable SegmentVerifier before(SegmentVerifier segment) {
         SegmentHeader header = segment.header();
         if (header == null) {
@@ -135,7 +136,7 @@ public final class LogVerifier {
         if (found == null && !isCovered) {
             Path path = SegmentNames.log(log, Math.max(1, sequence));
             joins.add(Finding.damage(
-                    path, 0, 0, "the file is missing; %s continues it.".formatted(fileName(segment.path()))));
+                    path, 0, 0, "the file is missing, although %s names it as its predecessor.".formatted(fileName(segment.path()))));
             var lower = segments.lowerEntry(segment.sequence());
             return lower == null ? null : lower.getValue();
         }
@@ -145,7 +146,7 @@ public final class LogVerifier {
     private void checkJoin(SegmentVerifier segment, SegmentVerifier next) throws IOException {
         SegmentHeader header = next.header();
         if (header == null || header.predecessor().sequence() != segment.sequence() || !segment.isLegible()) {
-            return; // said already
+            return; // already reported
         }
         SegmentHeader.Predecessor known = header.predecessor();
         segment.isSealedAt(known.end());
@@ -154,7 +155,8 @@ public final class LogVerifier {
                     segment.path(),
                     Math.min(known.end(), segment.end()),
                     Math.min(segment.lastIndex() + 1, header.before().index()),
-                    "it ends at %d with entry %d, and had ended at %d when %s was made."
+                    ("the segment ends at offset %d with entry %d, but it ended at offset %d when %s"
+                            + " was created.")
                             .formatted(segment.end(), segment.lastIndex(), known.end(), fileName(next.path()))));
         }
     }
@@ -167,7 +169,7 @@ public final class LogVerifier {
             List<Finding> findings = new ArrayList<>(segment.findings());
             boolean isLive = live.contains(segment);
             if (!isLive) {
-                findings = List.of(Finding.note(segment.path(), 0, 0, "it is left over; the next start deletes it."));
+                findings = List.of(Finding.note(segment.path(), 0, 0, "the segment is no longer part of the log; the next start deletes it."));
             }
             joins.stream().filter(join -> join.file().equals(segment.path())).forEach(findings::add);
             files.add(new SurveyedFile(segment.path(), segment.bytes(), holds(segment, isLive), findings));
@@ -182,10 +184,10 @@ public final class LogVerifier {
 
     private String holds(SegmentVerifier segment, boolean isLive) {
         if (!isLive) {
-            return "nothing that is needed";
+            return "unused data";
         }
         if (!segment.isLegible()) {
-            return "what can't be read";
+            return "unreadable data";
         }
         long last = Math.min(segment.lastIndex(), limitOf(segment) - 1);
         return last < segment.firstIndex()
@@ -193,7 +195,7 @@ public final class LogVerifier {
                 : "entries " + segment.firstIndex() + " to " + last + ", term " + segment.lastTerm();
     }
 
-    /** Entries from this index on are in later segments, or cut. */
+    /** Returns the index from which a segment's entries are truncated or held by later segments. */
     private long limitOf(SegmentVerifier segment) {
         long limit = Long.MAX_VALUE;
         for (SegmentVerifier later : live) {
@@ -208,7 +210,7 @@ public final class LogVerifier {
         Path path = SegmentNames.sidecarOf(segment.path());
         SegmentHeader header = segment.header();
         if (header == null || !live.contains(segment) || !disk.exists(path)) {
-            return; // it is derived, and made anew
+            return; // an index file is derived data, and is rebuilt
         }
         SealedSegment sealed = new SealedSegment(
                 segment.path(), header, header.length(), segment.end(), segment.lastCrc(), segment.lastIndex() + 1);
@@ -221,8 +223,9 @@ public final class LogVerifier {
                             0,
                             0,
                             IndexFile.isOfUnknownFormat(disk, sealed)
-                                    ? "it is of a format that this version does not know; it is made anew when it is needed."
-                                    : "it does not fit its segment; it is made anew when it is needed."));
+                                    ? "the index file has a format that this version does not support;"
+                                            + " it is rebuilt when needed."
+                                    : "the index file does not match its segment; it is rebuilt when" + " needed."));
             files.add(new SurveyedFile(path, file.size(), "an index of " + fileName(segment.path()), findings));
         }
     }
@@ -231,29 +234,29 @@ public final class LogVerifier {
         return String.valueOf(path.getFileName());
     }
 
-    // ---- what was found ----
+    // ---- results ----
 
-    /** All files but snapshots, with what is to be said of them. */
+    /** Returns the result for each file, excluding snapshots. */
     public List<SurveyedFile> files() {
         return List.copyOf(files);
     }
 
-    /** What a crash has left half written, as far as can be told, and the next start cuts off. */
+    /** Returns the apparent torn writes, which the next start discards. */
     public List<Finding> tornWrites() {
         return live.isEmpty() ? List.of() : live.get(live.size() - 1).tornWrites();
     }
 
-    /** The last entry that is there; 0 if there is none. */
+    /** Returns the last stored index; 0 if there is none. */
     public long lastIndex() {
         return live.isEmpty() ? 0 : live.get(live.size() - 1).lastIndex();
     }
 
-    /** Up to here entries are known to have been committed; more may have been. */
+    /** Returns the highest index known to be committed. Later entries may be committed too. */
     public long commitIndex() {
         return live.stream().mapToLong(SegmentVerifier::commitIndex).max().orElse(0);
     }
 
-    /** Reads the log once more, from one index to another, with what is lost of it. */
+    /** Re-reads an inclusive range of the log, passing entries and lost ranges to a visitor. */
     public void read(long from, long to, LogVisitor visitor) throws IOException {
         Reading reading = new Reading(visitor, from, to);
         for (SegmentVerifier segment : live) {
@@ -268,7 +271,7 @@ public final class LogVerifier {
         reading.end();
     }
 
-    /** Notices where entries are missing between others. */
+    /** Forwards entries to a visitor and reports the gaps between them. */
     private final class Reading {
         private final LogVisitor visitor;
         private final long to;

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that can be found out about one segment, whatever is damaged in it. Where its header is, the salt that stands there is tried
- * all the same, and then that of its sidecar: the first frame tells whether it is right.
+ * Verifies one segment, however corrupt it is. If the header is corrupt, it tries the salt stored there and then the
+ * salt in the index file; a frame that verifies confirms the salt.
  */
 public final class SegmentVerifier {
     private static final int MAX_FINDINGS = 100;
@@ -42,13 +42,13 @@ public final class SegmentVerifier {
     private @Nullable SegmentKey key;
     private @Nullable Finding headerFinding;
 
-    /** The first entry that is whole, and of a kind that this version does not know. */
+    /** The first intact entry of a kind that this version does not support. */
     private @Nullable Finding newer;
 
-    /** Of the segment's first entry, 0 where nobody knows. */
+    /** The segment's first index; 0 if unknown. */
     private long firstIndex;
 
-    /** Where the log stands with the last frame that is right. */
+    /** The log's last index after the last valid frame. */
     private long lastIndex;
 
     private long lastTerm;
@@ -57,21 +57,21 @@ public final class SegmentVerifier {
     private long durableUpTo;
     private long commitIndex;
 
-    /** Its successor was made when it ended here: what stands behind is nobody's. */
+    /** The end offset recorded by the segment's successor. Data after it is not part of the log. */
     private long sealedAt = Long.MAX_VALUE;
 
-    /** A frame here or behind is what a crash left of a write. */
+    /** The offset from which frames belong to a torn write. */
     private long tornAt = Long.MAX_VALUE;
 
-    /** What the heads of torn frames say, if any are legible. */
+    /** The last index according to any readable headers of torn frames. */
     private long tornLastIndex;
 
     private long tornCommitIndex;
 
-    /** Something that is no frame, no entry, or not where it belongs. */
+    /** An invalid or misplaced frame or entry. */
     private record Problem(long frame, long offset, long index, String what) {}
 
-    /** At an offset the log lost its entries from an index on. */
+    /** A truncation of the log from an index, recorded at a file offset. */
     private record Cut(long offset, long index) {}
 
     private SegmentVerifier(Disk disk, Path path, long group, long sequence) {
@@ -81,7 +81,7 @@ public final class SegmentVerifier {
         this.sequence = sequence;
     }
 
-    /** Reads all of it. */
+    /** Verifies a whole segment. */
     public static SegmentVerifier of(Disk disk, Path directory, long group, long sequence) throws IOException {
         SegmentVerifier survey = new SegmentVerifier(disk, SegmentNames.log(directory, sequence), group, sequence);
         try (Disk.File file = SegmentFile.toRepair(disk, survey.path)) {
@@ -116,7 +116,7 @@ public final class SegmentVerifier {
 
                 @Override
                 public void gap(long from, long to, BadFrameException why) {
-                    // what the header, or damage, has there
+                    // part of the header, or corruption
                 }
             });
             if (fits[0]) {
@@ -130,7 +130,7 @@ public final class SegmentVerifier {
         return header == null ? SegmentHeader.BLOCK_BYTES : header.length();
     }
 
-    /** @param limit what follows is not looked at */
+    /** @param limit the file offset at which reading stops */
     private void readFrames(Disk.File file, long limit) throws IOException {
         problems.clear();
         cuts.clear();
@@ -146,7 +146,7 @@ public final class SegmentVerifier {
     }
 
     private final class Reading implements LenientFrameReader.Visitor {
-        /** Nothing is known of what comes before the next frame. */
+        /** Whether the data before the next frame is unknown. */
         private boolean isLost = header == null;
 
         @Override
@@ -160,9 +160,9 @@ public final class SegmentVerifier {
                     && head.firstIndex() <= lastIndex + 1
                     && (head.type() != FrameType.ENTRIES || head.firstIndex() == lastIndex + 1);
             if (!follows && !isLost) {
-                problem(frame.offset(), frame.offset(), 0, "the frame does not continue the one before it.");
+                problem(frame.offset(), frame.offset(), 0, "the frame does not chain to the previous frame.");
             }
-            if (head.firstIndex() <= lastIndex) { // also where the frame that says so is damaged
+            if (head.firstIndex() <= lastIndex) { // even if the truncation frame itself is corrupt
                 cuts.add(new Cut(frame.offset(), head.firstIndex()));
             }
             if (head.count() == 0) {
@@ -181,7 +181,7 @@ public final class SegmentVerifier {
         @Override
         public void gap(long from, long to, BadFrameException why) {
             isLost = true;
-            problem(from, from, 0, why.what() + " It concerns " + (to - from) + " bytes.");
+            problem(from, from, 0, why.what() + " " + (to - from) + " bytes are affected.");
         }
     }
 
@@ -193,7 +193,7 @@ public final class SegmentVerifier {
         }
     }
 
-    /** A frame's entries from one index to another, without those that are damaged. */
+    /** Returns a frame's intact entries in an inclusive index range, and reports the corrupt ones. */
     private static List<LogEntry> soundEntries(Frame frame, long from, long to, Consumer<BadFrameException> damaged) {
         try {
             return frame.entries(from, to);
@@ -216,7 +216,7 @@ public final class SegmentVerifier {
         }
     }
 
-    /** Another one continues it, and says where it had ended. */
+    /** Applies the end offset that the segment's successor records. */
     void isSealedAt(long offset) throws IOException {
         sealedAt = offset;
         if (end > offset) {
@@ -228,10 +228,10 @@ public final class SegmentVerifier {
     }
 
     /**
-     * This is the newest segment. What is damaged behind everything that is known to have been synced is what a crash left of the
-     * last write, and the next start cuts it.
+     * Marks this as the newest segment. Invalid data after the last known fsync is a torn write, which the next start
+     * discards.
      *
-     * @param durable up to where the file with term and vote says that it was synced
+     * @param durable the offset up to which the vote file says that the segment was fsynced
      */
     void isNewest(long durable) throws IOException {
         long known = Math.max(durable, durableUpTo);
@@ -253,18 +253,18 @@ public final class SegmentVerifier {
                     end,
                     end,
                     lastIndex + 1,
-                    "nothing stands here, and the log was once durable up to " + durable + ".");
+                    "there is no data here, although the log was fsynced up to offset " + durable + ".");
         }
     }
 
-    /** Whether the disk has lost what stood there, which no crash does. */
+    /** Returns whether the disk has lost the data at an offset. A crash never causes this. */
     private boolean isLost(long offset) throws IOException {
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
             return file.isLost(offset, TailScan.garbageEnd(file, offset, bytes));
         }
     }
 
-    // ---- what was found ----
+    // ---- results ----
 
     Path path() {
         return path;
@@ -322,7 +322,7 @@ public final class SegmentVerifier {
             findings.add(finding(problem));
         }
         if (problems.size() == MAX_FINDINGS) {
-            findings.add(Finding.note(path, 0, 0, "there may be more than these."));
+            findings.add(Finding.note(path, 0, 0, "the limit of findings per file was reached; there may be more."));
         }
         return findings;
     }
@@ -342,25 +342,25 @@ public final class SegmentVerifier {
 
     private String torn() {
         String text =
-                "a write that a crash left half done, as far as can be told: the next start cuts it, and goes on after entry "
-                        + lastIndex + ".";
+                "this appears to be a write interrupted by a crash. The next start discards it and"
+                        + " continues after entry " + lastIndex + ".";
         if (tornLastIndex > lastIndex) {
-            text += " It had entries up to " + tornLastIndex + ".";
+            text += " It contained entries up to " + tornLastIndex + ".";
         }
         if (tornCommitIndex > lastIndex) {
-            text += " Those up to " + Math.min(tornCommitIndex, tornLastIndex)
-                    + " were committed: other members have them, and this one gets them from there.";
+            text += " Entries up to " + Math.min(tornCommitIndex, tornLastIndex)
+                    + " were committed; this member will fetch them from other members.";
         }
         return text;
     }
 
-    // ---- reading it once more ----
+    // ---- re-reading entries ----
 
     /**
      * Reads the entries that are still part of the log.
      *
-     * @param limitIndex entries from this one on are in later segments, or cut
-     * @param onProblem told of what can't be read, where it stands between the entries
+     * @param limitIndex entries from this index onwards are truncated or held by later segments
+     * @param onProblem called for each unreadable range, in order with the entries
      */
     void read(long from, long limitIndex, Consumer<LogEntry> onEntry, Consumer<Finding> onProblem) throws IOException {
         if (headerFinding != null) {
@@ -395,7 +395,7 @@ public final class SegmentVerifier {
         problems.stream()
                 .filter(problem -> problem.frame() >= end && problem.frame() < tornAt)
                 .map(this::finding)
-                .forEach(onProblem); // also what is missing though nothing stands there
+                .forEach(onProblem); // includes missing data that left no invalid bytes
     }
 
     private Finding finding(BadFrameException bad) {
@@ -403,7 +403,7 @@ public final class SegmentVerifier {
         return new Finding(weight, path, bad.offset(), bad.index(), bad.what());
     }
 
-    /** The lowest index that a later frame cuts from. */
+    /** Returns the lowest index from which a later frame truncates the log. */
     private long cutAfter(long offset) {
         long limit = Long.MAX_VALUE;
         for (Cut cut : cuts) {

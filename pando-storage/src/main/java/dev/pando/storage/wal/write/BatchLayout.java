@@ -8,37 +8,37 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a batch goes: frames, and new segments where the active one is full. Worked out before anything is written, so
- * that the room for all of it can be made sure of first.
+ * Plans a batch's frames, and new segments where the active one is full. The plan is made before anything is written,
+ * so that disk space for the whole batch can be secured first.
  */
 final class BatchLayout {
-    /** Bytes of a frame without entries. */
+    /** The size of a frame without entries. */
     private static final long BARE_FRAME_BYTES = FrameHeader.BYTES;
 
     private static final int MAX_RESERVE_BYTES = 64 << 10;
     private static final int RESERVE_SHARE = 16;
 
-    /** What to do next. */
+    /** One step of the plan. */
     sealed interface Step {}
 
-    /** Drop entries of the active segment from this index on. */
+    /** Truncates the active segment's entries from this index onwards. */
     record Cut(long fromIndex) implements Step {}
 
     /**
-     * Begin a new segment, which also drops entries from its first index on.
+     * Starts a new segment, which also truncates entries from its first index onwards.
      *
-     * @param minBytes how large it must be
+     * @param minBytes the segment's minimum size
      */
     record Roll(long firstIndex, long minBytes) implements Step {}
 
     /**
-     * Begin the log anew, in a new segment, after the batch's snapshot.
+     * Resets the log to the batch's snapshot, in a new segment.
      *
-     * @param minBytes how large it must be
+     * @param minBytes the segment's minimum size
      */
     record Restart(long minBytes) implements Step {}
 
-    /** Write a frame of these entries: positions in the batch, the second not included. */
+    /** Writes a frame with the batch's entries from position {@code from}, inclusive, to {@code to}, exclusive. */
     record Append(int from, int to) implements Step {}
 
     private final BatchPlan batch;
@@ -46,17 +46,17 @@ final class BatchLayout {
     private final int headerBytes;
     private final List<Step> steps = new ArrayList<>();
 
-    /** Where the next frame goes in the segment at hand, and where entries must end there. */
+    /** The offset of the next frame in the current segment, and the offset by which entries must end. */
     private long position;
 
     private long limit;
 
-    /** How many entries of the batch are in frames that are ended, and how many with those of the frame at hand. */
+    /** The number of entries in completed frames, and that number including the current frame. */
     private int framed;
 
     private int placed;
 
-    /** Of the frame at hand. */
+    /** The size of the current frame. */
     private long frameBytes = BARE_FRAME_BYTES;
 
     private long term;
@@ -68,20 +68,20 @@ final class BatchLayout {
     }
 
     /**
-     * Where the active segment stands.
+     * The space in the active segment.
      *
-     * @param position where its next frame goes
-     * @param bytes of its file
-     * @param firstIndex its first
+     * @param position the offset of its next frame
+     * @param bytes its usable size
+     * @param firstIndex its first index
      */
     record Room(long position, long bytes, long firstIndex) {}
 
     /**
-     * Works out the steps.
+     * Computes the steps.
      *
-     * @param segmentBytes of new segments, unless an entry needs more
-     * @param headerBytes that a new segment's header takes at most
-     * @param reserve whether the reserve at the active segment's end may be used
+     * @param segmentBytes the size of new segments, unless an entry needs more
+     * @param headerBytes the maximum size of a new segment's header
+     * @param reserve whether the reserved space at the end of the active segment may be used
      */
     static List<Step> of(BatchPlan batch, Room room, int segmentBytes, int headerBytes, boolean reserve) {
         BatchLayout placement = new BatchLayout(batch, segmentBytes, headerBytes);
@@ -91,7 +91,7 @@ final class BatchLayout {
         return placement.steps;
     }
 
-    /** What a batch can take in one segment, and the reserve. */
+    /** Returns an upper bound on the space that a batch needs in one segment, including the reserve. */
     static long mostBytesOf(BatchPlan batch, int segmentBytes) {
         long inFrameOfItsOwn = FrameHeader.headLength(1) + FrameHeader.ALIGNMENT - 1L;
         return BARE_FRAME_BYTES
@@ -100,7 +100,7 @@ final class BatchLayout {
                 + inFrameOfItsOwn * batch.entries().size();
     }
 
-    /** How large the new segments must be that these steps begin, in order. */
+    /** Returns the minimum sizes of the segments that these steps create, in order. */
     static List<Long> newSegments(List<Step> steps) {
         List<Long> bytes = new ArrayList<>();
         for (Step step : steps) {
@@ -113,7 +113,10 @@ final class BatchLayout {
         return bytes;
     }
 
-    /** Room that entries of users leave: for cuts, configurations and new leaders. */
+    /**
+     * Returns the space that application entries must leave free for truncations, configurations and new leaders'
+     * no-ops.
+     */
     static long reserveBytes(int segmentBytes) {
         return Math.min(MAX_RESERVE_BYTES, segmentBytes / RESERVE_SHARE);
     }
@@ -175,7 +178,7 @@ final class BatchLayout {
         steps.add(new Roll(firstIndex, newSegment(entryBytes)));
     }
 
-    /** How large it has to be; what follows goes there. */
+    /** Moves on to a new segment and returns its minimum size. */
     private long newSegment(long entryBytes) {
         long minBytes = headerBytes + FrameHeader.BYTES + FrameHeader.align(entryBytes) + reserveBytes(segmentBytes);
         long aligned =

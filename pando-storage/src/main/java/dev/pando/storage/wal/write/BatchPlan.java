@@ -13,14 +13,14 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a batch comes to: the last term and vote, a restart or one cut, and entries after it. Entries that the batch itself
- * drops again are never written.
+ * The net effect of a batch: the latest term and vote, a restart or one truncation, and the entries after it. Entries
+ * that the same batch truncates again are never written.
  *
- * @param hardState null if the batch has none
- * @param restart the snapshot that takes the place of the log; null for none
- * @param cutFrom entries of the log from this index on are dropped; 0 for none
- * @param entries that follow then, without gaps
- * @param commitIndex the newest that the batch knows of
+ * @param hardState the term and vote; null if the batch has none
+ * @param restart the snapshot that replaces the log; null for none
+ * @param cutFrom the index from which the log is truncated; 0 for none
+ * @param entries the consecutive entries to append afterwards
+ * @param commitIndex the highest commit index in the batch
  */
 public record BatchPlan(
         @Nullable HardState hardState,
@@ -30,13 +30,13 @@ public record BatchPlan(
         long commitIndex) {
 
     /**
-     * Adds up a batch.
+     * Merges the steps of a batch.
      *
-     * @param end of the log before it
-     * @param term that is durable before it
-     * @param commitIndex known before it
-     * @param termAt the term of an entry of the log before it
-     * @throws IllegalArgumentException if it doesn't follow on the log, or drops what is known to be committed
+     * @param end the end of the log before the batch
+     * @param term the durable term before the batch
+     * @param commitIndex the commit index before the batch
+     * @param termAt returns the term of an entry in the log before the batch
+     * @throws IllegalArgumentException if the batch does not continue the log, or removes committed entries
      */
     public static BatchPlan of(
             List<Ready.Persist> batch, LogEnd end, long term, long commitIndex, LongUnaryOperator termAt) {
@@ -49,7 +49,10 @@ public record BatchPlan(
         return restart != null || cutFrom > 0 || !entries.isEmpty();
     }
 
-    /** Whether it may take from the reserve: what a cluster needs to get out of trouble, and nothing of its users. */
+    /**
+     * Returns whether the batch may use the reserved space: it has only entries that a cluster needs in order to
+     * recover, and no application entries.
+     */
     boolean mayUseReserve() {
         return entries.stream()
                 .allMatch(entry ->
@@ -64,7 +67,7 @@ public record BatchPlan(
         private @Nullable SnapshotPoint restart;
         private long cutFrom;
         private long lastIndex;
-        private long lastTerm; // 0 right after a cut: not known here, and compared when the entry was proposed
+        private long lastTerm; // 0 after a truncation: unknown here, and checked when the entry was proposed
         private Entries.Builder entries = new Entries.Builder();
         private long commitIndex;
 
@@ -94,16 +97,17 @@ public record BatchPlan(
 
         private void restart(SnapshotPoint point) {
             if (point.index() <= commitIndex) {
-                throw new IllegalArgumentException("The log is to begin anew after entry " + point.index()
-                        + ", but it is committed up to " + commitIndex + ".");
+                throw new IllegalArgumentException("Cannot reset the log to start after entry " + point.index()
+                        + ": the log is committed up to " + commitIndex + ".");
             }
             if (point.term() > term) {
-                throw new IllegalArgumentException("The log is to begin anew after an entry of term " + point.term()
-                        + ", which must be no higher than the durable term (" + term + ").");
+                throw new IllegalArgumentException("Cannot reset the log to start after an entry of term "
+                        + point.term() + ": the term must be no higher than the durable term (" + term + ").");
             }
             if (has(point)) {
-                throw new IllegalArgumentException("The log is to begin anew after entry " + point.index() + ", term "
-                        + point.term() + ", but it has that entry, and may have acknowledged those after it.");
+                throw new IllegalArgumentException("Cannot reset the log to start after entry " + point.index()
+                        + ", term " + point.term()
+                        + ": the log contains that entry, and the entries after it may have been acknowledged.");
             }
             restart = point;
             cutFrom = 0;
@@ -126,22 +130,22 @@ public record BatchPlan(
 
         private void cut(long from) {
             if (from <= commitIndex) {
-                throw new IllegalArgumentException("Entries from " + from
-                        + " on are to be cut, but they are committed up to " + commitIndex + ".");
+                throw new IllegalArgumentException("Cannot truncate the log from entry " + from
+                        + ": the log is committed up to " + commitIndex + ".");
             }
             long kept = from - 1 - firstPending() + 1;
             List<LogEntry> before = entries.build();
             entries = new Entries.Builder();
             if (kept >= 0) {
                 entries.addAll(before.subList(0, (int) kept));
-            } else { // never after a restart, where all that follows is pending
+            } else { // never after a restart, since all later entries are then pending
                 cutFrom = from;
             }
             lastIndex = from - 1;
             lastTerm = 0;
         }
 
-        /** The index of the first entry that isn't durable yet. */
+        /** Returns the index of the first entry that is not yet durable. */
         private long firstPending() {
             if (restart != null) {
                 return restart.index() + 1;
@@ -159,11 +163,12 @@ public record BatchPlan(
         private void follow(EntryRun run) {
             LogEntry entry = run.first();
             if (entry.index() != lastIndex + 1) {
-                throw new IllegalArgumentException("Entry " + entry.index() + " doesn't follow on " + lastIndex + ".");
+                throw new IllegalArgumentException("Entry " + entry.index()
+                        + " does not directly follow the last entry, " + lastIndex + ".");
             }
             if (entry.term() < lastTerm || entry.term() > term) {
-                throw new IllegalArgumentException("Entry " + entry.index() + " is of term " + entry.term()
-                        + ", which must be no lower than the entry before it (" + lastTerm
+                throw new IllegalArgumentException("Entry " + entry.index() + " has term " + entry.term()
+                        + ", which must be no lower than the previous entry's term (" + lastTerm
                         + ") and no higher than the durable term (" + term + ").");
             }
             lastIndex = run.last().index();

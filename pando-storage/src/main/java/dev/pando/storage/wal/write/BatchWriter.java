@@ -42,11 +42,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes batches of restarts, cuts and entries: first sees to it that there is room for all of a batch, then carries it out. Owns
- * what has to be known of the log to go on with it. For the log writer.
+ * Writes batches of restarts, truncations and entries. Secures disk space for a whole batch before writing any of it.
+ * Owns the in-memory state needed to append to the log. Runs on the log writer thread.
  */
 public final class BatchWriter {
-    /** The next segment is made ready when this part of one is in use: to fill it may take as long as to fill the rest of that. */
+    /**
+     * The next segment is preallocated once 1/n of the active one is used, since that can take as long as using the
+     * rest.
+     */
     private static final int PREPARED_AFTER = 8;
 
     private final Disk disk;
@@ -68,9 +71,7 @@ public final class BatchWriter {
     private LogEnd end;
     private long commitIndex;
 
-    /**
-     * @param found what the log holds, of which {@code chain} was made; taken over
-     */
+    /** @param found the recovered log from which {@code chain} was built; this writer takes ownership of it */
     public BatchWriter(
             Disk disk,
             Path directory,
@@ -100,7 +101,7 @@ public final class BatchWriter {
                 Math.max(found.tail().scan().commitIndex(), snapshots.point().index());
     }
 
-    /** A batch for which there is room. */
+    /** A batch for which disk space has been secured. */
     public final class Prepared {
         private final BatchPlan batch;
         private final List<BatchLayout.Step> steps;
@@ -112,13 +113,13 @@ public final class BatchWriter {
             this.batch = batch;
             this.steps = steps;
             this.reserved = reserved;
-            this.endAfterCut = batch.cutFrom() > 0 ? endAt(batch.cutFrom() - 1) : end; // of no use with a restart
+            this.endAfterCut = batch.cutFrom() > 0 ? endAt(batch.cutFrom() - 1) : end; // unused with a restart
         }
 
         /**
          * Makes the batch durable.
          *
-         * @param voteVersion of the term and vote that are durable
+         * @param voteVersion the durable version of the vote file
          */
         public void carryOut(long voteVersion) throws IOException {
             commitIndex = batch.commitIndex();
@@ -147,7 +148,7 @@ public final class BatchWriter {
         }
     }
 
-    /** The disk has given room for all of the active segment. */
+    /** Records that the whole active segment is preallocated. */
     public void beginFilled() {
         room.isFilled(chain.active().header().segmentBytes());
     }
@@ -156,12 +157,12 @@ public final class BatchWriter {
         return end;
     }
 
-    /** Where the log stood before the first entry that is stored. */
+    /** Returns the end of the log before the first stored entry. */
     public LogEnd base() {
         return chain.base();
     }
 
-    /** The term of the base, or of an entry after it. */
+    /** Returns the term of the base entry or of a later one. */
     public long termAt(long index) {
         return runs.termAt(index);
     }
@@ -170,7 +171,7 @@ public final class BatchWriter {
         return commitIndex;
     }
 
-    /** Any thread. */
+    /** May be called from any thread. */
     public long logBytes() {
         return chain.bytes();
     }
@@ -187,7 +188,7 @@ public final class BatchWriter {
         return reader;
     }
 
-    /** @throws IllegalArgumentException if the snapshot of a restart is not there, or an old one */
+    /** @throws IllegalArgumentException if the batch's restart snapshot has not been received, or is outdated */
     public void check(BatchPlan batch) {
         if (batch.restart() != null) {
             snapshots.checkMayInstall(batch.restart());
@@ -195,9 +196,9 @@ public final class BatchWriter {
     }
 
     /**
-     * Makes sure of the room for a batch. Writes nothing of it.
+     * Secures disk space for a batch, without writing it.
      *
-     * @throws StorageFullException if there is none
+     * @throws StorageFullException if the disk is full
      */
     public Prepared prepare(BatchPlan batch) throws IOException {
         long end = endOfRoomFor(batch);
@@ -210,17 +211,18 @@ public final class BatchWriter {
                 throw e;
             }
             options.notices()
-                    .warn("{} The batch goes into the reserve, since users have nothing in it.", e.getMessage());
+                    .warn("{} Writing this batch to the reserved space, because it contains no application"
+                            + " entries.", e.getMessage());
             return new Prepared(batch, withReserve, new ArrayDeque<>());
         }
     }
 
-    /** Up to where the batch may go in the active segment. */
+    /** Returns the offset up to which the batch may use the active segment. */
     private long endOfRoomFor(BatchPlan batch) throws IOException {
         ActiveSegment active = chain.active();
         long bytes = active.header().segmentBytes();
         if (batch.restart() != null) {
-            return bytes; // nothing goes there
+            return bytes; // nothing is written to this segment
         }
         if (isToBeLeft(batch)) {
             return frames.position();
@@ -235,7 +237,10 @@ public final class BatchWriter {
         return BatchLayout.of(batch, here, options.segmentBytes(), maxHeaderBytes(batch), reserve);
     }
 
-    /** Small syncs are faster in a segment that was filled, and there is one. What is left of this one has taken no room. */
+    /**
+     * Returns whether to leave a sparse active segment early because a preallocated one is ready, in which small fsyncs
+     * are faster. The unused part of the sparse segment takes no disk space.
+     */
     private boolean isToBeLeft(BatchPlan batch) {
         return room.isUnfilled()
                 && batch.cutFrom() == 0
@@ -243,7 +248,7 @@ public final class BatchWriter {
                 && spares.isFilledOneWanted();
     }
 
-    /** The most that a new segment's header can take, whichever configuration is the latest then. */
+    /** Returns the maximum size of a new segment's header, over all configurations that it could hold. */
     private int maxHeaderBytes(BatchPlan batch) {
         int bytes = SegmentHeader.lengthWith(null);
         for (LogEntry configuration : configurations.values()) {
@@ -302,7 +307,7 @@ public final class BatchWriter {
         return new FrameWriter.Context(firstIndex, end, commitIndex, voteVersion);
     }
 
-    /** Up to where the log is durable. */
+    /** Returns how far the log is durable. */
     public LogPosition durable() {
         return new LogPosition(chain.active().header().sequence(), frames.durableUpTo());
     }
@@ -314,7 +319,7 @@ public final class BatchWriter {
         haste.synced(frames.durableUpTo() - before);
     }
 
-    /** Seals the active segment and begins a new one; {@link #end} is right before its first index. */
+    /** Seals the active segment and starts a new one. {@link #end} must be the entry just before its first index. */
     private void roll(long firstIndex, SegmentPreallocator.Spare spare) throws IOException {
         if (frames.hasUnsynced()) {
             sync();
@@ -348,7 +353,7 @@ public final class BatchWriter {
         return new ActiveSegment(path, file, header, length, new SegmentIndex(header.before(), length));
     }
 
-    /** Makes the snapshot that was received the current one, and begins a new segment after it; then the others go. */
+    /** Installs the received snapshot, starts a new segment after it, and then deletes all other segments. */
     private void restart(SnapshotPoint point, SegmentPreallocator.Spare spare) throws IOException {
         snapshots.install(point);
         ActiveSegment old = chain.active();
@@ -373,13 +378,13 @@ public final class BatchWriter {
     }
 
     /**
-     * Drops segments that the current snapshot covers, oldest first.
+     * Deletes the segments that the current snapshot covers, oldest first.
      *
-     * @param upTo no entry after it is dropped
+     * @param upTo the last index that may be deleted
      */
     public void compact(long upTo) throws IOException {
         if (snapshots.isDamaged()) {
-            return; // an earlier one may take its place
+            return; // an older snapshot may replace it
         }
         List<SealedSegment> covered =
                 chain.dropUpTo(Math.min(upTo, snapshots.point().index()));
@@ -390,7 +395,9 @@ public final class BatchWriter {
         drop(covered);
     }
 
-    /** Something is damaged that the current snapshot covers: no entry that it covers is given out any more, whether its segment can go or not. */
+    /**
+     * Stops serving all entries that the current snapshot covers, because some are corrupt. Their segments may remain.
+     */
     public void beginAfterSnapshot() {
         SnapshotPoint point = snapshots.point();
         boolean isInLog = point.index() > chain.base().index()
@@ -445,9 +452,9 @@ public final class BatchWriter {
     }
 
     /**
-     * A segment gets its name when its header is durable: one that has a name is never half made.
+     * Writes and fsyncs a segment's header, then renames the file, so a named segment is never partially created.
      *
-     * @param header and any frames that it begins with
+     * @param header the header, and any initial frames
      */
     public static void nameSegment(
             Disk disk, Path directory, ByteBuffer header, SegmentPreallocator.Spare spare, Path path)
@@ -460,7 +467,7 @@ public final class BatchWriter {
         disk.syncDirectory(directory);
     }
 
-    /** Failing to is no harm: the next start does it. */
+    /** Deletes segments. A failure is harmless, because the next start deletes them. */
     private void drop(List<SealedSegment> dead) throws IOException {
         for (SealedSegment segment : dead) {
             sealedSegments.forget(segment);
@@ -483,7 +490,7 @@ public final class BatchWriter {
         }
     }
 
-    /** Nothing was written for a while: the disk may be full before more is. */
+    /** Preallocates the reserved space when the log is idle, because the disk may fill up before the next write. */
     public void settle() throws IOException {
         ActiveSegment active = chain.active();
         if (room.isUnfilled()) {
@@ -500,7 +507,7 @@ public final class BatchWriter {
         chain.active().file().release();
     }
 
-    /** The first segment of a new log, made ready under its name. */
+    /** Creates the first segment of a new log. */
     public static void createFirst(Disk disk, Path directory, long group, LogOptions options) throws IOException {
         SegmentPreallocator.Spare spare =
                 new SegmentPreallocator(disk, directory, options).take(options.segmentBytes());
@@ -515,7 +522,7 @@ public final class BatchWriter {
         nameSegment(disk, directory, header.encode(), spare, SegmentNames.log(directory, 1));
     }
 
-    /** The segment with which a log begins anew after a snapshot that is durable, made ready under its name. */
+    /** Creates the segment that resets the log to a durable snapshot. */
     public static void createAfter(
             Disk disk, Path directory, long group, LogOptions options, long sequence, SnapshotPoint point)
             throws IOException {

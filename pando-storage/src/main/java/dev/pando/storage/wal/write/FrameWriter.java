@@ -17,11 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Puts frames into the active segment: gathers them in one buffer, writes them with one write (more only where they are
- * larger than the buffer may get), and tells the {@link SegmentChain} of them once they are synced. For the log writer.
+ * Appends frames to the active segment. Collects them in one buffer, writes it with one call (more only if the frames
+ * exceed the maximum buffer size), and publishes them to the {@link SegmentChain} after the fsync. Runs on the log
+ * writer thread.
  *
- * <p>It writes whole blocks ({@link Disk#openBlocks}). So what the last one has already is written again with what comes next,
- * and the rest of a block is written with zeros, which is what stands there.
+ * <p>Writes are whole blocks ({@link Disk#openBlocks}). The used part of the last block is rewritten with the next
+ * frames, and the rest of a block is padded with zeros, which it already contains.
  */
 final class FrameWriter {
     private static final int MIN_BUFFER_BYTES = 64 << 10;
@@ -31,18 +32,18 @@ final class FrameWriter {
 
     private final SegmentChain chain;
 
-    /** Begins where a block does; direct and aligned as blocks are. */
+    /** A direct, block-aligned buffer whose first byte corresponds to the start of a block. */
     private ByteBuffer buffer = aligned(MIN_BUFFER_BYTES);
 
     private ActiveSegment segment;
 
-    /** Where the buffer's first byte goes. */
+    /** The file offset of the buffer's first byte. */
     private long bufferOffset;
 
-    /** How many of the buffer's first bytes are in the file already: less than a block. */
+    /** The number of leading bytes in the buffer that are already in the file; less than a block. */
     private int written;
 
-    /** Below this everything in the segment is durable. */
+    /** The offset below which the segment is durable. */
     private long durableUpTo;
 
     private int lastCrc;
@@ -51,18 +52,18 @@ final class FrameWriter {
     private record Unsynced(FrameHeader header, long offset, LogEnd after, List<Long> configurations) {}
 
     /**
-     * What a frame says beside its entries.
+     * The fields of a frame header that do not come from its entries.
      *
-     * @param firstIndex as in {@link FrameHeader#firstIndex}
-     * @param before where the log ends before {@code firstIndex}
-     * @param commitIndex known to be committed
-     * @param voteVersion that is durable
+     * @param firstIndex see {@link FrameHeader#firstIndex}
+     * @param before the end of the log before {@code firstIndex}
+     * @param commitIndex the known commit index
+     * @param voteVersion the durable version of the vote file
      */
     record Context(long firstIndex, LogEnd before, long commitIndex, long voteVersion) {}
 
     /**
-     * @param lastCrc of the segment's last frame, or of its header if it has none
-     * @param lastBlock in which that ends
+     * @param lastCrc the checksum of the segment's last frame, or of its header if it has no frames
+     * @param lastBlock the block in which that frame ends
      */
     FrameWriter(SegmentChain chain, int lastCrc, LastBlock lastBlock) {
         this.chain = chain;
@@ -74,7 +75,7 @@ final class FrameWriter {
         bufferOffset = durableUpTo - written;
     }
 
-    /** Goes on in a new segment. Everything must be synced. */
+    /** Switches to a new segment. Everything written so far must be fsynced. */
     void moveTo(ActiveSegment next, int headerCrc) {
         segment = next;
         buffer.clear();
@@ -84,12 +85,12 @@ final class FrameWriter {
         lastCrc = headerCrc;
     }
 
-    /** Where the next frame goes. */
+    /** Returns the offset of the next frame. */
     long position() {
         return bufferOffset + buffer.position();
     }
 
-    /** The first one that has nothing of what was written. */
+    /** Returns the offset of the first completely unused block. */
     long nextBlock() {
         return wholeBlocks(position());
     }
@@ -106,12 +107,12 @@ final class FrameWriter {
         return !unsynced.isEmpty();
     }
 
-    /** Adds a frame without entries. */
+    /** Appends a frame without entries. */
     void append(FrameType type, Context context) throws IOException {
         append(type, List.of(), context, context.before());
     }
 
-    /** Adds a frame of entries of one term; returns where the log ends then. */
+    /** Appends a frame with entries of one term, and returns the new end of the log. */
     LogEnd append(List<LogEntry> entries, Context context) throws IOException {
         LogEnd after = SegmentScanner.endOf(entries.get(entries.size() - 1));
         append(FrameType.ENTRIES, entries, context, after);
@@ -163,7 +164,7 @@ final class FrameWriter {
         buffer.put(ZEROS, 0, bytes);
     }
 
-    /** Makes room for so many bytes: grows the buffer, as far as it may grow, and then empties it. */
+    /** Makes space in the buffer: grows it up to its maximum size, then flushes it if that is not enough. */
     private void makeRoom(int bytes) throws IOException {
         if (bytes <= buffer.remaining()) {
             return;
@@ -183,7 +184,7 @@ final class FrameWriter {
         return larger.limit(capacity).slice();
     }
 
-    /** The next multiple of a block. */
+    /** Rounds up to a multiple of the block size. */
     static long wholeBlocks(long bytes) {
         return (bytes + BLOCK_BYTES - 1) & -BLOCK_BYTES;
     }
@@ -202,7 +203,7 @@ final class FrameWriter {
         buffer.compact();
     }
 
-    /** Makes everything durable and visible. */
+    /** Makes all frames durable, then visible to readers. */
     void sync() throws IOException {
         flush();
         segment.file().file().sync();

@@ -1,11 +1,14 @@
 package dev.pando.storage.wal.write;
 
-/** Whether the log gets much with each sync, of late. For the log writer. */
+/** Tracks whether recent fsyncs are large enough to skip zero-filling new segments. Used by the log writer thread. */
 final class LargeWriteDetector {
-    /** So many syncs are looked at together, or fewer if they have much for all of them. */
+    /** The number of fsyncs averaged. A window ends early once it has enough bytes to count as large. */
     private static final int WINDOW = 64;
 
-    /** It lasts until syncs have less than this part of much: each time that it ends a whole file is filled, which holds up the log. */
+    /**
+     * Writes count as large until they drop below 1/n of the threshold. This hysteresis matters because each switch
+     * back zero-fills a whole file, which stalls the log.
+     */
     private static final int UNTIL_SHARE = 3;
 
     private final long muchBytes;
@@ -27,7 +30,7 @@ final class LargeWriteDetector {
         }
     }
 
-    /** Nothing comes any more. */
+    /** Resets the detector when the log is idle. */
     void rest() {
         isGreat = false;
         bytes = 0;

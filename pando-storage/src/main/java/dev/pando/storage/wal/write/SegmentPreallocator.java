@@ -17,26 +17,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files filled with zeros and synced, ready to become segments: made ahead of need where there is a thread for it, and
- * otherwise when they are needed. Filling comes before anything is accepted into the space, so that a full disk is
- * found out while nothing is lost. Where the log is in a hurry, and the disk far from full, they are as long, and not filled. Thread-safe.
+ * Creates spare segment files, filled with zeros and fsynced: in the background if possible, otherwise on demand.
+ * Filling the space before entries are accepted into it detects a full disk while no data is at risk. While writes are
+ * large and the disk has plenty of space, spares are sparse files of the same length instead. Thread-safe.
  */
 public final class SegmentPreallocator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentPreallocator.class);
 
-    /** So much at once: a sync of the log that comes meanwhile waits for no more. */
+    /** The size of one zero-filling write, which bounds how long a concurrent fsync of the log waits. */
     private static final int PIECE_BYTES = 128 << 10;
 
-    /** So many attempts in a row are none where the disk says that it has no more room than before. */
+    /**
+     * The maximum interval, in attempts, between real allocations while a full disk reports no additional free space.
+     */
     private static final int MOST_SKIPPED = 32;
 
-    /** Where the disk has less room than for so many files, each is filled: nobody can take that much before the log looks again. */
+    /**
+     * Spares are always filled if the disk has space for fewer segments than this. No other process is expected to use
+     * that much before the next check.
+     */
     private static final int PLENTY = 32;
 
-    /** Nor with less than this. */
+    /** Spares are also always filled if the disk has less free space than this. */
     private static final long PLENTY_BYTES = 1 << 30;
 
-    /** Aligned as blocks are, so that it is written without being copied. */
+    /** Block-aligned, so that it is written without a copy. */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PIECE_BYTES + Disk.BLOCK_BYTES)
             .alignedSlice(Disk.BLOCK_BYTES)
             .limit(PIECE_BYTES)
@@ -47,24 +52,30 @@ public final class SegmentPreallocator implements AutoCloseable {
     private final Path directory;
     private final LogOptions options;
 
-    /** Sets this store's files apart from those that an earlier one has left. */
+    /** Distinguishes this store's spare files from those that an earlier run left. */
     private final String prefix;
 
     private final Deque<Spare> ready = new ArrayDeque<>(); // guarded by this
     private boolean preparing; // guarded by this
 
-    /** What is being prepared has been begun, by another thread than any that finds this true. */
+    /** Whether the background task has started. It runs on another thread than any that sees this as true. */
     private boolean filling; // guarded by this
 
     private boolean closed; // guarded by this
 
-    /** So much is written with each sync that it takes longer to fill files than to find room for each write. */
+    /** Whether fsyncs are so large that zero-filling costs more than allocating space on each write. */
     private boolean isInHurry; // guarded by this
 
-    /** There was none for the last one: until there was for one that was needed, none is made ahead. It would take what others need. */
+    /**
+     * Whether the last allocation found the disk full. Background preallocation then pauses until an on-demand
+     * allocation succeeds, because it would take space that other writers need.
+     */
     private boolean noRoom; // guarded by this
 
-    /** How much there was then, for how much it was not enough, and how often it was tried since, or not tried. */
+    /**
+     * The free space at that failure, the size that was requested, and the number of attempts since, including skipped
+     * ones.
+     */
     private long usableThen; // guarded by this
 
     private long refusedBytes; // guarded by this
@@ -74,9 +85,9 @@ public final class SegmentPreallocator implements AutoCloseable {
     private @Nullable IOException failure; // guarded by this
 
     /**
-     * A file of zeros that is nobody's yet.
+     * A file of zeros that is not yet a segment.
      *
-     * @param isFilled whether the disk has given room for all of it
+     * @param isFilled whether all of its disk space is allocated
      */
     public record Spare(Path path, long bytes, boolean isFilled) {}
 
@@ -88,9 +99,9 @@ public final class SegmentPreallocator implements AutoCloseable {
     }
 
     /**
-     * Sees to it that there will be a spare when one is needed.
+     * Starts preparing a spare in the background, if one is needed.
      *
-     * @throws IOException if an earlier attempt failed other than for lack of room
+     * @throws IOException if an earlier attempt failed for a reason other than a full disk
      */
     void prepareAhead() throws IOException {
         synchronized (this) {
@@ -108,22 +119,22 @@ public final class SegmentPreallocator implements AutoCloseable {
             options.background().execute(this::prepare);
         } catch (RejectedExecutionException e) {
             synchronized (this) {
-                preparing = false; // it is made when it is needed
+                preparing = false; // the spare is created on demand instead
             }
         }
     }
 
-    /** Whether much is written with each sync now. */
+    /** Sets whether recent fsyncs are large. */
     synchronized void hurry(boolean isSo) {
         isInHurry = isSo;
     }
 
-    /** Whether one is ready that was filled, and the log is in no hurry. */
+    /** Returns whether a filled spare is ready and recent fsyncs are small. */
     synchronized boolean isFilledOneWanted() {
         return !isInHurry && !ready.isEmpty() && ready.getFirst().isFilled();
     }
 
-    /** Whether what is not filled yet has to be: before there is no room for it. */
+    /** Returns whether free space is so low that sparse segments must be filled before it runs out. */
     boolean isRoomScarce() {
         return usableBytes() < Math.max(PLENTY_BYTES, (long) PLENTY * options.segmentBytes());
     }
@@ -142,13 +153,13 @@ public final class SegmentPreallocator implements AutoCloseable {
             spare = make(options.segmentBytes());
         } catch (DiskFullException e) {
             lacksRoom(options.segmentBytes());
-            options.notices().warn("No room to prepare the next segment of {}: {}", directory, e.toString());
+            options.notices().warn("Not enough disk space to preallocate the next segment of {}: {}", directory, e.toString());
         } catch (IOException e) {
             failed = e;
         } catch (RuntimeException | Error e) {
-            failed = new IOException("The next segment could not be prepared: " + e, e);
+            failed = new IOException("The next segment could not be preallocated: " + e, e);
         } finally {
-            prepared(spare, failed); // whatever happens: closing waits for it
+            prepared(spare, failed); // always, because close() waits for it
         }
     }
 
@@ -162,7 +173,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         notifyAll();
     }
 
-    /** The log is in a hurry no more: one that is filled takes its place. */
+    /** Deletes a sparse spare, so that a filled one can replace it now that writes are small. */
     private void dropUnfilled() throws IOException {
         Spare useless;
         synchronized (this) {
@@ -174,15 +185,15 @@ public final class SegmentPreallocator implements AutoCloseable {
     }
 
     /**
-     * A spare of at least this size.
+     * Returns a spare of at least the given size.
      *
-     * @throws StorageFullException if there is no room for one
+     * @throws StorageFullException if the disk is full
      */
     public Spare take(long minBytes) throws IOException {
         long bytes = Math.max(minBytes, options.segmentBytes());
         @Nullable Spare prepared = null;
         synchronized (this) {
-            // To make another one beside it would take longer than the rest of it does.
+            // Waiting for the spare in progress is faster than creating a second one.
             awaitWhile(() -> filling && ready.isEmpty());
             if (!ready.isEmpty() && ready.getFirst().bytes() >= bytes) {
                 prepared = ready.removeFirst();
@@ -193,7 +204,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         }
         try {
             if (prepared != null) {
-                disk.delete(prepared.path()); // there may not be room for all of it
+                disk.delete(prepared.path()); // it is sparse and may not fit on the disk
             }
             checkMayHaveRoom(bytes);
             Spare spare = makeInPlaceOfSmaller(bytes);
@@ -211,9 +222,9 @@ public final class SegmentPreallocator implements AutoCloseable {
     }
 
     /**
-     * Fills a part of a segment that was not filled before.
+     * Zero-fills part of a sparse segment.
      *
-     * @return up to where there was room
+     * @return the offset up to which space was allocated
      */
     long fill(Disk.File file, long from, long to) throws IOException {
         long at = from;
@@ -225,24 +236,25 @@ public final class SegmentPreallocator implements AutoCloseable {
             }
         } catch (DiskFullException e) {
             options.notices()
-                    .warn("No room for more than {} bytes of a segment of {}: {}", at, directory, e.toString());
+                    .warn("Not enough disk space to preallocate more than {} bytes of a segment of {}: {}", at, directory, e.toString());
         }
         try {
             file.sync();
             return at;
-        } catch (DiskFullException e) { // there turned out to be less room than that
+        } catch (DiskFullException e) { // the space was not available after all
             return from;
         }
     }
 
-    /** There was room for all that was needed at once. */
+    /** Records that all segments needed for a batch were allocated. */
     synchronized void haveSufficed() {
         attempts = 0;
     }
 
     /**
-     * Whoever has no room tries again and again, and each attempt takes what there is for a moment. So where there was none, nothing is tried before the disk
-     * has more room than then; but now and then, ever more seldom, since what it says may not be what this process is given.
+     * Fails fast while the disk is still full. Callers retry repeatedly, and each real attempt briefly takes all free
+     * space. So an attempt is made only if the disk reports more space than before, or occasionally with back-off,
+     * because the reported space may differ from what this process can use.
      */
     private void checkMayHaveRoom(long bytes) throws DiskFullException {
         synchronized (this) {
@@ -256,7 +268,7 @@ public final class SegmentPreallocator implements AutoCloseable {
             boolean isDue = Integer.bitCount(attempts) == 1 || attempts % MOST_SKIPPED == 0;
             boolean hasMore = usable - usableThen >= bytes / 2 || bytes < refusedBytes;
             if (!isDue && !(hasMore && usable >= bytes)) {
-                throw new DiskFullException("There are " + usable + " bytes left.");
+                throw new DiskFullException("Only " + usable + " bytes of disk space are left.");
             }
         }
     }
@@ -278,7 +290,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         }
     }
 
-    /** What was prepared may be too small for a large entry, and in its way. */
+    /** Creates a spare. If the disk is full, deletes a ready spare that is too small for a large entry, and retries. */
     private @Nullable Spare makeInPlaceOfSmaller(long bytes) throws IOException {
         try {
             return make(bytes);
@@ -309,7 +321,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         }
     }
 
-    /** Takes back one that was not needed. */
+    /** Takes back a spare that was not used. */
     void giveBack(Spare spare) throws IOException {
         boolean kept;
         synchronized (this) {
@@ -322,12 +334,12 @@ public final class SegmentPreallocator implements AutoCloseable {
             disk.delete(spare.path());
             long usable = usableBytes();
             synchronized (this) {
-                usableThen = usable; // it had its share of what was too little
+                usableThen = usable; // the deleted spare's space was already not enough
             }
         }
     }
 
-    /** Null if the log was closed meanwhile. */
+    /** Creates a spare; returns null if the log was closed in the meantime. */
     private @Nullable Spare make(long bytes) throws IOException {
         Path path;
         synchronized (this) {
@@ -355,7 +367,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         return !isRoomScarce();
     }
 
-    /** @return false if the log was closed meanwhile */
+    /** @return false if the log was closed in the meantime */
     private boolean fillNew(Disk.File file, long from, long bytes) throws IOException {
         for (long at = from; at < bytes; at += PIECE_BYTES) {
             if (isClosed()) {
@@ -371,7 +383,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         return closed;
     }
 
-    /** What can't be deleted now is at the next start. */
+    /** Deletes a file. If that fails, the next start deletes it. */
     private void deleteQuietly(Path path) {
         try {
             disk.delete(path);
@@ -380,7 +392,10 @@ public final class SegmentPreallocator implements AutoCloseable {
         }
     }
 
-    /** Waits until what was begun is given up: nothing is done in the folder afterwards. Spares are left to the next start, which deletes them. */
+    /**
+     * Waits for any running preallocation to stop, so that nothing touches the directory afterwards. The next start
+     * deletes unused spares.
+     */
     @Override
     public synchronized void close() {
         closed = true;

@@ -4,26 +4,27 @@ import dev.pando.storage.Disk;
 import java.io.IOException;
 
 /**
- * For how much of the segment that is written to the disk has given room. One that was filled before has all of it. In one that was not, room is found as it is written to, as
- * long as the disk has plenty; else it is filled a piece ahead of what comes. For the log writer.
+ * Tracks how much of the active segment has disk space allocated. A preallocated segment has all of it. A sparse
+ * segment gets space as it is written while the disk has plenty, and is otherwise zero-filled just ahead of the writes.
+ * Used by the log writer thread.
  */
 final class SegmentSpace {
-    /** So much is filled at once, at least. */
+    /** The minimum number of bytes filled at once. */
     private static final int STEP_BYTES = 1 << 20;
 
     private final SegmentPreallocator spares;
 
-    /** After a start nobody knows of more than what was written to. */
+    /** The offset up to which space is allocated. After a start, only the written part is known to be. */
     private long filledUpTo;
 
-    /** Whether it is known not to have been filled, and the disk had plenty of room then. */
+    /** Whether the segment is known to have been created sparse, when the disk had plenty of space. */
     private boolean isUnfilled;
 
     SegmentSpace(SegmentPreallocator spares) {
         this.spares = spares;
     }
 
-    /** The log goes on in this one. */
+    /** Switches to a new active segment. */
     void moveTo(SegmentPreallocator.Spare spare) {
         isUnfilled = !spare.isFilled();
         filledUpTo = isUnfilled ? 0 : spare.bytes();
@@ -38,12 +39,12 @@ final class SegmentSpace {
     }
 
     /**
-     * Sees to room for what is to be written.
+     * Secures disk space for a write.
      *
-     * @param bytes of the segment
-     * @param nextBlock the first that has nothing of the log
-     * @param wanted up to where it is to be written to
-     * @return up to where it may be: before {@code wanted} if there is no more room
+     * @param bytes the segment's size
+     * @param nextBlock the offset of the first completely unused block
+     * @param wanted the offset up to which the caller wants to write
+     * @return the offset up to which the caller may write; below {@code wanted} if the disk is full
      */
     long upTo(Disk.File file, long bytes, long nextBlock, long wanted) throws IOException {
         if (filledUpTo >= bytes || (isUnfilled && !spares.isRoomScarce())) {
@@ -52,7 +53,7 @@ final class SegmentSpace {
         return ensure(file, bytes, nextBlock, wanted);
     }
 
-    /** The same, however much room the disk has. */
+    /** Like {@link #upTo}, but allocates the space even if the disk has plenty. */
     long ensure(Disk.File file, long bytes, long nextBlock, long wanted) throws IOException {
         long from = Math.max(nextBlock, filledUpTo);
         if (from < Math.min(bytes, wanted)) {

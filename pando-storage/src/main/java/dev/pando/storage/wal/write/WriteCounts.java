@@ -5,7 +5,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.LogStore;
 import java.util.List;
 
-/** What a store has done. Counted by the log writer, read by anybody. */
+/** A store's I/O counters. Updated by the log writer, and readable from any thread. */
 public final class WriteCounts {
     private long writes; // all guarded by this
     private long syncs;

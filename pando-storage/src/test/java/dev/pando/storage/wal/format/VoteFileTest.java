@@ -101,7 +101,7 @@ class VoteFileTest {
             damage(disk, state + 2);
             assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 7, Notices.LOGGED))
                     .isInstanceOf(LostVoteException.class)
-                    .hasMessageContaining("may have been the newest");
+                    .hasMessageContaining("may have held the latest term and vote");
         }
     }
 
@@ -141,7 +141,7 @@ class VoteFileTest {
         assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 7, Notices.LOGGED))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("/group/vote")
-                .hasMessageContaining("no copy of term and vote is intact");
+                .hasMessageContaining("no copy of the term and vote is intact");
     }
 
     @Test
@@ -167,6 +167,6 @@ class VoteFileTest {
         assertThatThrownBy(() -> SegmentedLog.open(disk, DIRECTORY, 7, Damage.options(), true))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("/group/vote")
-                .hasMessageContaining("the newest term and vote are lost");
+                .hasMessageContaining("the latest term and vote are lost");
     }
 }

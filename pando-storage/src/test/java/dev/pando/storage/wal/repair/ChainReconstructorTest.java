@@ -262,7 +262,7 @@ class ChainReconstructorTest {
             Map<Path, ByteBuffer> before = contents(disk);
             assertThatThrownBy(() -> examine(disk))
                     .isInstanceOf(UnknownFormatException.class)
-                    .hasMessageContaining("is of format 2, and damaged");
+                    .hasMessageContaining("has format version 2 (and a corrupt header)");
             assertThat(contents(disk)).isEqualTo(before);
         }
     }

@@ -94,7 +94,7 @@ class SegmentPreallocatorTest {
         for (int i = 0; i < 100; i++) {
             StorageFullException refusal = catchThrowableOfType(
                     StorageFullException.class, () -> store.write(List.of(append(List.of(large)))));
-            if (!String.valueOf(refusal.getCause()).contains("bytes left")) {
+            if (!String.valueOf(refusal.getCause()).contains("bytes of disk space are left")) {
                 tried.add(i);
             }
         }
