@@ -11,6 +11,7 @@ import dev.pando.storage.wal.format.ProtocolLevelCheck;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentNames;
+import dev.pando.storage.wal.format.TermIndex;
 import dev.pando.storage.wal.format.VoteFile;
 import dev.pando.storage.wal.recovery.LogRecovery;
 import dev.pando.storage.wal.recovery.TornWriteCleaner;
@@ -60,7 +61,16 @@ final class LogOpener {
     private boolean isNewestFilled;
 
     /** The components of an open store. */
-    record Opened(VoteFile vote, BatchWriter writer, FileSnapshotStore snapshots, WriteCounts counts) {}
+    record Opened(
+            Disk disk,
+            Path logDirectory,
+            VoteFile vote,
+            SegmentChain chain,
+            SealedSegmentCache sealedSegments,
+            TermIndex terms,
+            BatchWriter writer,
+            FileSnapshotStore snapshots,
+            WriteCounts counts) {}
 
     /** See {@link SegmentedLog#open}. */
     Opened open(boolean mustExist) throws IOException {
@@ -177,20 +187,13 @@ final class LogOpener {
                     found.tail().index());
             WriteCounts counts = new WriteCounts();
             SegmentChain chain = new SegmentChain(found.sealed(), active);
-            BatchWriter writer = new BatchWriter(
-                    disk,
-                    log,
-                    options,
-                    chain,
-                    new SealedSegmentCache(disk, options.notices()),
-                    snapshots,
-                    found,
-                    counts);
+            SealedSegmentCache sealedSegments = new SealedSegmentCache(disk, options.notices());
+            BatchWriter writer = new BatchWriter(disk, log, options, chain, sealedSegments, snapshots, found, counts);
             if (isNewestFilled) {
                 writer.beginFilled();
             }
             vote.renew(writer.durable());
-            return new Opened(vote, writer, snapshots, counts);
+            return new Opened(disk, log, vote, chain, sealedSegments, found.runs(), writer, snapshots, counts);
         } catch (IOException | RuntimeException e) {
             file.release();
             throw e;

@@ -17,7 +17,12 @@ import dev.pando.storage.StorageFullException;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.TermIndex;
 import dev.pando.storage.wal.format.VoteFile;
+import dev.pando.storage.wal.repair.SealedSegmentRepair;
+import dev.pando.storage.wal.segment.SealedSegmentCache;
+import dev.pando.storage.wal.segment.SegmentChain;
+import dev.pando.storage.wal.verify.LogScrubber;
 import dev.pando.storage.wal.write.BatchPlan;
 import dev.pando.storage.wal.write.BatchWriter;
 import dev.pando.storage.wal.write.WriteCounts;
@@ -39,7 +44,12 @@ public final class SegmentedLog implements LogStore {
     /** The format version in which log files are written. */
     public static final int FORMAT = SegmentHeader.FORMAT;
 
+    private final Disk disk;
+    private final Path logDirectory;
     private final VoteFile vote;
+    private final SegmentChain chain;
+    private final SealedSegmentCache sealedSegments;
+    private final TermIndex terms;
     private final BatchWriter writer;
     private final FileSnapshotStore snapshots;
     private final WriteCounts counts;
@@ -52,7 +62,12 @@ public final class SegmentedLog implements LogStore {
     private volatile boolean closed;
 
     private SegmentedLog(LogOpener.Opened opened) throws StorageException {
+        this.disk = opened.disk();
+        this.logDirectory = opened.logDirectory();
         this.vote = opened.vote();
+        this.chain = opened.chain();
+        this.sealedSegments = opened.sealedSegments();
+        this.terms = opened.terms();
         this.writer = opened.writer();
         this.snapshots = opened.snapshots();
         this.counts = opened.counts();
@@ -210,13 +225,18 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public Scrub scrub() {
-        return writer.scrub();
+        return new LogScrubber(disk, chain, snapshots);
     }
 
     @Override
     public LiveRepair repair(CorruptLogException damage) throws IOException {
         checkUsable();
-        return writer.repair(damage);
+        boolean isSealed = logDirectory.equals(damage.file().getParent())
+                && !chain.active().path().equals(damage.file());
+        if (!isSealed) {
+            throw damage;
+        }
+        return new SealedSegmentRepair(disk, chain, sealedSegments, terms, damage.file());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.pando.storage.snapshot.format;
 
+import dev.pando.storage.checksum.Checksum;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -73,11 +74,7 @@ public final class ChunkFormat {
      * chunk number, which fixes the chunk's position.
      */
     static int crc(ByteBuffer in, int at, int length, long id) {
-        CRC32C crc = new CRC32C();
-        Checksums.add(crc, id);
-        crc.update(in.slice(at, CRC_AT));
-        crc.update(in.slice(at + HEAD_BYTES, length));
-        return (int) crc.getValue();
+        return new Checksum().add(id).add(in, at, CRC_AT).add(in, at + HEAD_BYTES, length).value();
     }
 
     /** Starts the checksum of the whole content with the header's checksum, which ties the end marker to one header. */

@@ -8,6 +8,7 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
+import dev.pando.storage.checksum.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
             out.putLong(member.high()).putLong(member.low());
         }
         out.clear();
-        return out.putInt(CRC_AT, Checksums.around(out, CRC_AT, length));
+        return out.putInt(CRC_AT, Checksum.ofBlock(out, CRC_AT, length));
     }
 
     /** Returns the checksum stored in an encoded header. */
@@ -92,7 +93,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
             plausible = file.read(whole, 0) == length;
             whole.clear();
         }
-        if (!plausible || whole.getInt(CRC_AT) != Checksums.around(whole, CRC_AT, length)) {
+        if (!plausible || whole.getInt(CRC_AT) != Checksum.ofBlock(whole, CRC_AT, length)) {
             throw damaged(path, "the checksum of the snapshot header is wrong.");
         }
         int format = whole.getInt(FORMAT_AT);

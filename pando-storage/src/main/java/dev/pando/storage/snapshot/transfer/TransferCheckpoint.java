@@ -2,13 +2,12 @@ package dev.pando.storage.snapshot.transfer;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.UnknownFormatException;
-import dev.pando.storage.snapshot.format.Checksums;
+import dev.pando.storage.checksum.Checksum;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,7 +115,7 @@ public final class TransferCheckpoint implements AutoCloseable {
                 return 0;
             }
             ByteBuffer head = ByteBuffer.allocate(length);
-            if (file.read(head, 0) < length || head.getInt(CRC_AT) != Checksums.around(head, CRC_AT, length)) {
+            if (file.read(head, 0) < length || head.getInt(CRC_AT) != Checksum.ofBlock(head, CRC_AT, length)) {
                 return 0;
             }
             if (head.getInt(FORMAT_AT) != FORMAT) {
@@ -139,7 +138,7 @@ public final class TransferCheckpoint implements AutoCloseable {
         out.putLong(GROUP_AT, header.group()).putLong(FILE_BYTES_AT, fileBytes);
         out.putLong(INDEX_AT, header.point().index());
         out.position(HEADER_AT).put(encoded).clear();
-        return out.putInt(CRC_AT, Checksums.around(out, CRC_AT, length));
+        return out.putInt(CRC_AT, Checksum.ofBlock(out, CRC_AT, length));
     }
 
     private void readMarks() throws IOException {
@@ -165,10 +164,7 @@ public final class TransferCheckpoint implements AutoCloseable {
     }
 
     private int markCrc(ByteBuffer marks, int at) {
-        CRC32C crc = new CRC32C();
-        Checksums.add(crc, id);
-        crc.update(marks.slice(at, MARK_CRC_AT));
-        return (int) crc.getValue();
+        return new Checksum().add(id).add(marks, at, MARK_CRC_AT).value();
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.pando.storage.wal.format;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.storage.checksum.Checksum;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

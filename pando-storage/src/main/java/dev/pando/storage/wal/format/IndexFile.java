@@ -2,6 +2,7 @@ package dev.pando.storage.wal.format;
 
 import dev.pando.core.TermRun;
 import dev.pando.storage.Disk;
+import dev.pando.storage.checksum.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -172,11 +173,7 @@ public final class IndexFile {
     }
 
     private static int crc(ByteBuffer whole) {
-        int after = CRC_AT + Integer.BYTES;
-        return new Checksum()
-                .add(whole, 0, CRC_AT)
-                .add(whole, after, whole.capacity() - after)
-                .value();
+        return Checksum.ofBlock(whole, CRC_AT, whole.capacity());
     }
 
     private static Path directoryOf(SealedSegment segment) {

@@ -8,6 +8,7 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
+import dev.pando.storage.checksum.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -183,11 +184,7 @@ public record SegmentHeader(
     }
 
     private static int crcOf(ByteBuffer header) {
-        int after = CRC_AT + Integer.BYTES;
-        return new Checksum()
-                .add(header, 0, CRC_AT)
-                .add(header, after, header.capacity() - after)
-                .value();
+        return Checksum.ofBlock(header, CRC_AT, header.capacity());
     }
 
     /**

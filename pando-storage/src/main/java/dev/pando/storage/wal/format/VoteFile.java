@@ -7,7 +7,7 @@ import dev.pando.storage.LostVoteException;
 import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
-import dev.pando.storage.wal.repair.CorruptionScanner;
+import dev.pando.storage.checksum.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -192,11 +192,6 @@ public final class VoteFile implements AutoCloseable {
         }
     }
 
-    /** The same for what was read of the newest segment. */
-    public void checkKnows(CorruptionScanner.Result newest) throws LostVoteException {
-        checkKnows(newest.index().end().term(), newest.voteVersion());
-    }
-
     /** Returns how far the log was known to be durable when the file was last written. */
     public LogPosition log() {
         return current.log();
@@ -283,10 +278,6 @@ public final class VoteFile implements AutoCloseable {
     }
 
     private static int crc(ByteBuffer block) {
-        int after = CRC_AT + Integer.BYTES;
-        return new Checksum()
-                .add(block, 0, CRC_AT)
-                .add(block, after, BLOCK_BYTES - after)
-                .value();
+        return Checksum.ofBlock(block, CRC_AT, BLOCK_BYTES);
     }
 }

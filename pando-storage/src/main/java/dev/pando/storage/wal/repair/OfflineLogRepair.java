@@ -99,7 +99,7 @@ public final class OfflineLogRepair implements LogRepair {
             CorruptionMap examined = examined(vote.log());
             for (CorruptionMap.Part part :
                     examined.parts()) { // entries acknowledged in a later term must not be replaced
-                vote.checkKnows(part.result());
+                vote.checkKnows(part.result().index().end().term(), part.result().voteVersion());
             }
             vote.checkKnows(examined.snapshot().term(), 0);
             term = vote.state().term();

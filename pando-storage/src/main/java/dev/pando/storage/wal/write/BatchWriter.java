@@ -6,9 +6,7 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LiveRepair;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.snapshot.FileSnapshotStore;
@@ -23,13 +21,11 @@ import dev.pando.storage.wal.format.SegmentNames;
 import dev.pando.storage.wal.format.SegmentScanner;
 import dev.pando.storage.wal.format.TermIndex;
 import dev.pando.storage.wal.recovery.LogRecovery;
-import dev.pando.storage.wal.repair.SealedSegmentRepair;
 import dev.pando.storage.wal.segment.ActiveSegment;
 import dev.pando.storage.wal.segment.LogReader;
 import dev.pando.storage.wal.segment.RefCountedFile;
 import dev.pando.storage.wal.segment.SealedSegmentCache;
 import dev.pando.storage.wal.segment.SegmentChain;
-import dev.pando.storage.wal.verify.LogScrubber;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -417,21 +413,6 @@ public final class BatchWriter {
         if (inEffect != null) {
             configurations.headMap(inEffect, false).clear();
         }
-    }
-
-    /** Any thread. */
-    public LogScrubber scrub() {
-        return new LogScrubber(disk, chain, snapshots);
-    }
-
-    /** Any thread. */
-    public LiveRepair repair(CorruptLogException damage) throws CorruptLogException {
-        boolean isSealed = directory.equals(damage.file().getParent())
-                && !chain.active().path().equals(damage.file());
-        if (!isSealed) {
-            throw damage;
-        }
-        return new SealedSegmentRepair(disk, chain, sealedSegments, runs, damage.file());
     }
 
     private long group() {

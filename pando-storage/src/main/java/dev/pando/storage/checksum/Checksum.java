@@ -1,4 +1,4 @@
-package dev.pando.storage.wal.format;
+package dev.pando.storage.checksum;
 
 import java.nio.ByteBuffer;
 import java.util.function.IntUnaryOperator;
@@ -25,13 +25,19 @@ public final class Checksum {
         return (int) crc.getValue();
     }
 
+    /** Returns the checksum of a block's first {@code length} bytes, skipping the checksum field at {@code crcAt}. */
+    public static int ofBlock(ByteBuffer block, int crcAt, int length) {
+        int after = crcAt + Integer.BYTES;
+        return new Checksum().add(block, 0, crcAt).add(block, after, length - after).value();
+    }
+
     /**
      * Finds the value of four checksummed bytes that produces a wanted checksum. There is exactly one solution, because
      * a CRC is linear and each of the 32 bits changes it independently.
      *
      * @param checksum computes the checksum of the whole data, given a value for the four bytes
      */
-    static int solve(IntUnaryOperator checksum, int wanted) {
+    public static int solve(IntUnaryOperator checksum, int wanted) {
         int ofNone = checksum.applyAsInt(0);
         int[] bits = new int[Integer.SIZE];
         int[] changes = new int[Integer.SIZE]; // indexed by their highest bit
