@@ -59,7 +59,7 @@ public final class FileDisk implements Disk {
             try {
                 Files.createDirectories(folder);
             } catch (IOException e) {
-                throw FileDiskFile.named(e, folder, 1);
+                throw FileDiskFile.detectDiskFull(e, folder, 1);
             }
             Path parent = folder.getParent();
             if (parent != null) {
@@ -125,7 +125,7 @@ public final class FileDisk implements Disk {
                     FileChannel.open(
                             path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE));
         } catch (IOException e) {
-            throw FileDiskFile.named(e, path, 1);
+            throw FileDiskFile.detectDiskFull(e, path, 1);
         }
     }
 

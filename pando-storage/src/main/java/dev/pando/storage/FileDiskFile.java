@@ -106,7 +106,7 @@ final class FileDiskFile implements Disk.File {
                 at += count;
             }
         } catch (IOException e) {
-            throw named(e, path, wanted);
+            throw detectDiskFull(e, path, wanted);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -120,7 +120,7 @@ final class FileDiskFile implements Disk.File {
         try {
             writer.force(false);
         } catch (IOException e) {
-            throw named(e, path, 1);
+            throw detectDiskFull(e, path, 1);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -167,16 +167,16 @@ final class FileDiskFile implements Disk.File {
      * Converts an exception to {@link DiskFullException} if the disk is full. Java has no exception type for this and
      * the system's message may be localized, so the free space decides when the message is not recognized.
      */
-    static IOException named(IOException e, Path path, long wanted) {
+    static IOException detectDiskFull(IOException e, Path path, long wanted) {
         String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
         boolean full = message.contains("no space left")
                 || message.contains("quota exceeded")
                 || message.contains("not enough space")
-                || (!(e instanceof ClosedChannelException) && room(path) < wanted);
+                || (!(e instanceof ClosedChannelException) && usableBytes(path) < wanted);
         return full ? new DiskFullException(path + ": " + e.getMessage(), e) : e;
     }
 
-    private static long room(Path path) {
+    private static long usableBytes(Path path) {
         try {
             return Files.getFileStore(path.toAbsolutePath().getParent()).getUsableSpace();
         } catch (IOException e) {

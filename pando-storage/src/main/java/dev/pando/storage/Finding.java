@@ -32,12 +32,12 @@ public record Finding(Weight weight, Path file, long offset, long index, String 
     }
 
     /** Converts the exception from a failed attempt to read a file into a finding. */
-    public static Finding of(StorageException refusal, Path file) {
-        if (refusal instanceof CorruptLogException damage) {
+    public static Finding of(StorageException failure, Path file) {
+        if (failure instanceof CorruptLogException damage) {
             return damage(damage.file(), damage.offset(), damage.index(), damage.what());
         }
-        Weight weight = refusal instanceof UnknownFormatException ? Weight.UNKNOWN_FORMAT : Weight.DAMAGE;
-        return new Finding(weight, file, 0, 0, String.valueOf(refusal.getMessage()));
+        Weight weight = failure instanceof UnknownFormatException ? Weight.UNKNOWN_FORMAT : Weight.DAMAGE;
+        return new Finding(weight, file, 0, 0, String.valueOf(failure.getMessage()));
     }
 
     public boolean isDamage() {

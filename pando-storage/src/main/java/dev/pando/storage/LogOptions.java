@@ -31,7 +31,7 @@ public record LogOptions(
     private static final int MIN_SEGMENT_BYTES = 8 << 10;
     private static final int DEFAULT_SEGMENT_BYTES = 32 << 20;
     private static final int MAX_SEGMENT_BYTES = 1 << 30;
-    private static final SecureRandom UNFORESEEABLE = new SecureRandom();
+    private static final SecureRandom SECURE_RANDOM = new SecureRandom();
 
     public LogOptions {
         if (segmentBytes < MIN_SEGMENT_BYTES || segmentBytes > MAX_SEGMENT_BYTES) {
@@ -39,11 +39,11 @@ public record LogOptions(
                     "The segment size must be between 8 KiB and 1 GiB, but segmentBytes is " + segmentBytes + ".");
         }
         segmentBytes = (segmentBytes + Disk.BLOCK_BYTES - 1) & -Disk.BLOCK_BYTES;
-        random = random instanceof InTurn ? random : new InTurn(random);
+        random = random instanceof SynchronizedRandom ? random : new SynchronizedRandom(random);
     }
 
     /** Synchronizes a generator, because the log writer and the snapshot threads share it. */
-    private record InTurn(RandomGenerator source) implements RandomGenerator {
+    private record SynchronizedRandom(RandomGenerator source) implements RandomGenerator {
         @Override
         public long nextLong() {
             synchronized (source) {
@@ -57,7 +57,7 @@ public record LogOptions(
         return new LogOptions(
                 DEFAULT_SEGMENT_BYTES,
                 Runnable::run,
-                UNFORESEEABLE,
+                SECURE_RANDOM,
                 ProtocolLevel.HIGHEST,
                 UNFILLED_FROM,
                 Notices.LOGGED);

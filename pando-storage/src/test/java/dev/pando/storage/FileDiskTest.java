@@ -169,8 +169,8 @@ class FileDiskTest {
         Path file = directory.resolve("f");
         IOException full = new IOException("No space left on device");
         IOException failed = new IOException("Input/output error");
-        assertThat(FileDiskFile.named(full, file, 10)).isInstanceOf(DiskFullException.class);
-        assertThat(FileDiskFile.named(failed, file, 10)).isSameAs(failed);
-        assertThat(FileDiskFile.named(failed, file, Long.MAX_VALUE)).isInstanceOf(DiskFullException.class);
+        assertThat(FileDiskFile.detectDiskFull(full, file, 10)).isInstanceOf(DiskFullException.class);
+        assertThat(FileDiskFile.detectDiskFull(failed, file, 10)).isSameAs(failed);
+        assertThat(FileDiskFile.detectDiskFull(failed, file, Long.MAX_VALUE)).isInstanceOf(DiskFullException.class);
     }
 }

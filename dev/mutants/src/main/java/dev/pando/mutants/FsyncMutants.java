@@ -75,15 +75,15 @@ final class FsyncMutants {
                     "repaired-record-is-not-synced",
                     "A running member does not fsync a record that it has repaired.",
                     STORAGE.edit("wal/repair/SealedSegmentRepair", """
-                            .record(), hole.offset());
+                            .record(), range.offset());
                             }
                             file.sync();
-                            """, ".record(), hole.offset()); }")),
+                            """, ".record(), range.offset()); }")),
             Mutant.of(
                     "repaired-frames-are-not-synced",
                     "A running member does not fsync frames that it has rebuilt.",
                     STORAGE.edit("wal/repair/SealedSegmentRepair", """
-                            file.write(frames, hole.offset());
+                            file.write(frames, range.offset());
                             file.sync();
-                            """, "file.write(frames, hole.offset());")));
+                            """, "file.write(frames, range.offset());")));
 }

@@ -78,7 +78,7 @@ final class StorageMutants {
                             "wal/write/BatchWriter",
                             "nameSegment(disk, directory, encoded, spare, path);\n counts.synced();",
                             """
-                            for (Segment doomed : chain.sealedFrom(firstIndex)) {
+                            for (SealedSegment doomed : chain.sealedFrom(firstIndex)) {
                                 disk.delete(doomed.path());
                                 disk.syncDirectory(directory);
                             }
@@ -90,7 +90,7 @@ final class StorageMutants {
                                 return sealed.stream().filter(s -> s.firstIndex() >= firstIndex).toList();
                             }
 
-                            synchronized ActiveSegment active() {
+                            public synchronized ActiveSegment active() {
                             """)),
             Mutant.of(
                     "s21-log-is-written-before-the-term",
@@ -101,12 +101,12 @@ final class StorageMutants {
                                 counts.hardStateSynced();
                             }
                             if (prepared != null) {
-                                prepared.carryOut(vote.version());
+                                prepared.write(vote.version());
                                 lastIndex = writer.end().index();
                             }
                             """, """
                             if (prepared != null) {
-                                prepared.carryOut(vote.version());
+                                prepared.write(vote.version());
                                 lastIndex = writer.end().index();
                             }
                             if (state != null && !state.equals(vote.state())) {
@@ -167,7 +167,7 @@ final class StorageMutants {
                     "s25-corrupt-record-is-taken-for-a-torn-tail",
                     "Whatever can't be read ends the log, also in the middle of what was durable.",
                     STORAGE.edit("wal/recovery/TailScan", "if (end < durableUpTo) {", "if (false) {"),
-                    STORAGE.edit("wal/recovery/TailScan", "if (witness != null) {", "if (witness != null && false) {")),
+                    STORAGE.edit("wal/recovery/TailScan", "if (evidence != null) {", "if (evidence != null && false) {")),
             Mutant.of(
                     "s25-checksum-of-a-record-is-not-compared",
                     "An entry is read whatever has become of its bytes.",
@@ -198,7 +198,7 @@ final class StorageMutants {
             Mutant.of(
                     "s27-leftovers-of-a-torn-write-come-back",
                     "What stands behind a torn frame is not cleared, and continues whatever comes to end there.",
-                    STORAGE.edit("wal/recovery/TornWriteCleaner", "clear(file, tail.end(), tail.garbageEnd());", ""),
+                    STORAGE.edit("wal/recovery/TornWriteCleaner", "clear(file, tail.end(), tail.nonZeroEnd());", ""),
                     STORAGE.edit(
                             "wal/format/SegmentScanner", "if (header.previousCrc() != lastCrc) {", "if (false) {")),
             Mutant.of(
@@ -207,7 +207,7 @@ final class StorageMutants {
                     STORAGE.edit(
                             "wal/SegmentedLog",
                             "if (state != null && !state.equals(vote.state())) {",
-                            "if (state != null && !state.equals(vote.state()) && plan.cutFrom() == 0) {")),
+                            "if (state != null && !state.equals(vote.state()) && plan.truncateFrom() == 0) {")),
             Mutant.of(
                     "s27-cut-suffix-of-a-sealed-segment-lives-on",
                     "A cut that begins in an earlier segment leaves that segment's entries where they are.",
@@ -224,11 +224,11 @@ final class StorageMutants {
             Mutant.of(
                     "l9-torn-tail-is-refused",
                     "A write that a power cut has torn keeps the log from being opened.",
-                    STORAGE.edit("wal/recovery/TailScan", "if (witness != null) {", """
-                            if (witness == null && garbageEnd > end) {
-                                throw rot(path, scan, problem, "Nobody says that this");
+                    STORAGE.edit("wal/recovery/TailScan", "if (evidence != null) {", """
+                            if (evidence == null && nonZeroEnd > end) {
+                                throw corruption(path, scan, problem, "Nobody says that this");
                             }
-                            if (witness != null) {
+                            if (evidence != null) {
                             """)),
             Mutant.of(
                     "l9-segment-is-named-before-it-is-durable",

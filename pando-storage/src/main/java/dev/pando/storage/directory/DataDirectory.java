@@ -245,7 +245,7 @@ public final class DataDirectory implements AutoCloseable {
             disk.rename(unfinished, directory.resolve(IDENTITY));
             disk.syncDirectory(directory);
         } catch (DiskFullException e) {
-            saveWithoutRoom(newIdentity, e);
+            saveInPlace(newIdentity, e);
         } catch (IOException e) {
             throw unusable(directory, e);
         }
@@ -256,7 +256,7 @@ public final class DataDirectory implements AutoCloseable {
      * Overwrites the identity in place. A full disk must not let a member in a terminal state start again, and a
      * half-written identity also prevents a start.
      */
-    private void saveWithoutRoom(Identity newIdentity, DiskFullException full) throws IOException {
+    private void saveInPlace(Identity newIdentity, DiskFullException full) throws IOException {
         if (identity == null || !newIdentity.isOver()) {
             throw new StorageFullException(directory, 1, full);
         }

@@ -95,22 +95,22 @@ public final class OfflineDirectory implements AutoCloseable {
      * Runs the crash recovery that the next start would run, and reports the changes. If anything needs to change,
      * copies the whole directory first. Does no more than a start would: corruption of durable data is not repaired.
      *
-     * @param isTrial whether to only report what would be done (a dry run)
+     * @param isDryRun whether to only report what would be done (a dry run)
      * @throws DataDirectoryInUseException if a member is running in the directory
      * @throws StorageException if the member would fail to start; the message says why and what to do. Nothing was
      *     changed
      */
-    public static Repair repair(Path path, boolean isTrial) throws IOException {
-        return repair(isTrial ? new FileDiskForReading() : new FileDisk(), path, isTrial);
+    public static Repair repair(Path path, boolean isDryRun) throws IOException {
+        return repair(isDryRun ? new FileDiskForReading() : new FileDisk(), path, isDryRun);
     }
 
     /** Like {@link #repair(Path, boolean)}, on the given disk. */
-    static Repair repair(Disk disk, Path path, boolean isTrial) throws IOException {
+    static Repair repair(Disk disk, Path path, boolean isDryRun) throws IOException {
         Repair planned;
         try (OfflineDirectory directory = open(disk, path)) {
             planned = directory.plan();
         }
-        if (isTrial || !planned.isNeeded()) {
+        if (isDryRun || !planned.isNeeded()) {
             return planned;
         }
         try (DataDirectory directory = DataDirectory.openExisting(disk, path, LogOptions.defaults())) {

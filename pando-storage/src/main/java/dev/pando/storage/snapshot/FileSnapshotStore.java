@@ -50,7 +50,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     /**
      * Held while files are created, renamed or deleted. Taken before the monitors of this and {@link IncomingSnapshot}.
      */
-    private final Object naming = new Object();
+    private final Object namingLock = new Object();
 
     private @Nullable IncomingSnapshot incoming; // guarded by naming
     private @Nullable OpenTransfer transfer; // guarded by naming
@@ -59,7 +59,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     private @Nullable Snapshot current; // guarded by this
 
     /** The snapshot that a reader most recently found corrupt. */
-    private @Nullable Snapshot distrusted; // guarded by this
+    private @Nullable Snapshot knownCorrupt; // guarded by this
 
     private final Map<Path, Integer> readers = new HashMap<>(); // guarded by this
 
@@ -138,7 +138,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
             SnapshotPoint point = found.header().point();
             checkName(point, path, name);
-            SnapshotInput.checkEndsWhole(file, path, found);
+            SnapshotInput.checkNotTruncated(file, path, found);
             return new Snapshot(point, found.header().id(), file.size());
         } catch (StorageException e) {
             throw e;
@@ -187,14 +187,14 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         disk.syncDirectory(folder); // the process that renamed the snapshot may have died before this fsync
         long index = point().index();
         Path state = folder.resolve(SnapshotNames.INCOMING_STATE);
-        boolean incomingIsOfUse = names.contains(SnapshotNames.INCOMING)
+        boolean isIncomingUseful = names.contains(SnapshotNames.INCOMING)
                 && names.contains(SnapshotNames.INCOMING_STATE)
                 && TransferCheckpoint.indexIn(disk, state, group) > index;
         for (String name : names) {
             SnapshotNames.Named snapshot = SnapshotNames.parse(name);
             if (SnapshotNames.isUnfinished(name)
                     || (snapshot != null && isStale(snapshot, index))
-                    || (SnapshotNames.isIncoming(name) && !incomingIsOfUse)) {
+                    || (SnapshotNames.isIncoming(name) && !isIncomingUseful)) {
                 disk.delete(folder.resolve(name));
             }
         }
@@ -205,7 +205,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
      *     the current one
      */
     public void checkMayInstall(SnapshotPoint point) {
-        synchronized (naming) {
+        synchronized (namingLock) {
             if (incoming == null
                     || !incoming.isComplete()
                     || !incoming.isUsable()
@@ -222,13 +222,13 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     /** Durably makes the completely received snapshot the current one. */
     public void install(SnapshotPoint point) throws IOException {
-        synchronized (naming) {
+        synchronized (namingLock) {
             checkMayInstall(point);
             IncomingSnapshot received = incoming;
             if (received != null) {
                 received.install(SnapshotNames.snapshot(folder, point.index(), point.term()));
                 incoming = null;
-                become(received.snapshot());
+                makeCurrent(received.snapshot());
             }
         }
     }
@@ -242,7 +242,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     @Override
     public synchronized boolean isDamaged() {
-        return current != null && current.equals(distrusted);
+        return current != null && current.equals(knownCorrupt);
     }
 
     @Override
@@ -257,7 +257,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         return new SnapshotReplacement(disk, group, snapshot, path, syncBytes(), new SnapshotReplacement.Ending() {
             @Override
             public void complete(Path whole) throws IOException {
-                putInPlaceOfDamaged(snapshot, whole);
+                replaceCorrupt(snapshot, whole);
             }
 
             @Override
@@ -297,13 +297,13 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
                             "Could not rewrite the snapshot of entry {}: {}",
                             snapshot.point().index(),
                             e.getMessage());
-            trust(snapshot);
+            markIntact(snapshot);
         }
     }
 
     @Override
     public void setAside() throws IOException {
-        synchronized (naming) {
+        synchronized (namingLock) {
             Snapshot found = current();
             if (!closed && found != null && isDamaged()) {
                 SnapshotPoint point = found.point();
@@ -313,8 +313,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         }
     }
 
-    private void putInPlaceOfDamaged(Snapshot snapshot, Path whole) throws IOException {
-        synchronized (naming) {
+    private void replaceCorrupt(Snapshot snapshot, Path whole) throws IOException {
+        synchronized (namingLock) {
             checkOpen();
             Snapshot former = current();
             if (former == null || !isDamaged()) {
@@ -327,25 +327,25 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
                 disk.delete(pathOf(former));
                 disk.syncDirectory(folder); // or the next start would treat the old file as the current snapshot
             }
-            become(snapshot);
+            makeCurrent(snapshot);
         }
     }
 
     /** Deletes an unfinished snapshot file. */
     private void delete(Path unfinished) throws IOException {
-        synchronized (naming) {
+        synchronized (namingLock) {
             if (!closed) { // otherwise leave it to the next start, which may already be running
                 disk.delete(unfinished);
             }
         }
     }
 
-    private synchronized void trust(Snapshot snapshot) {
-        distrusted = snapshot.equals(distrusted) ? null : distrusted;
+    private synchronized void markIntact(Snapshot snapshot) {
+        knownCorrupt = snapshot.equals(knownCorrupt) ? null : knownCorrupt;
     }
 
-    private synchronized void distrust(Snapshot snapshot) {
-        distrusted = snapshot;
+    private synchronized void markCorrupt(Snapshot snapshot) {
+        knownCorrupt = snapshot;
     }
 
     @Override
@@ -353,7 +353,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         if (point.index() < 1 || point.term() < 1) {
             throw new IllegalArgumentException("A snapshot must cover at least one entry: " + point);
         }
-        synchronized (naming) {
+        synchronized (namingLock) {
             checkOpen();
             makeFolder();
         }
@@ -392,11 +392,11 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         }
     }
 
-    /** Makes a snapshot current once it is durable under its final name. The caller holds {@link #naming}. */
-    private void become(Snapshot snapshot) {
+    /** Makes a snapshot current once it is durable under its final name. The caller holds {@link #namingLock}. */
+    private void makeCurrent(Snapshot snapshot) {
         synchronized (this) {
             current = snapshot;
-            distrusted = null; // the new snapshot may be equal to the corrupt one
+            knownCorrupt = null; // the new snapshot may be equal to the corrupt one
         }
         try {
             dropStale();
@@ -409,7 +409,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         }
     }
 
-    /** Deletes obsolete files that no reader has open. The caller holds {@link #naming}. */
+    /** Deletes obsolete files that no reader has open. The caller holds {@link #namingLock}. */
     private void dropStale() throws IOException {
         long index = point().index();
         IncomingSnapshot received = incoming;
@@ -472,7 +472,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
                 }
             }
         } catch (NoSuchFileException e) {
-            distrust(snapshot);
+            markCorrupt(snapshot);
             throw new CorruptLogException(path, 0, 0, "the file is missing.");
         } finally {
             if (!opened) {
@@ -487,12 +487,12 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             if (found.header().id() != snapshot.id() || file.size() != snapshot.fileBytes()) {
                 throw new CorruptLogException(path, 0, 0, "the ID or size of the snapshot file changed unexpectedly.");
             }
-            return new FileSnapshotReader(snapshot, path, file, found, () -> distrust(snapshot), () -> release(path));
+            return new FileSnapshotReader(snapshot, path, file, found, () -> markCorrupt(snapshot), () -> release(path));
         } catch (StorageException e) {
-            distrust(snapshot);
+            markCorrupt(snapshot);
             throw e;
         } catch (IOException e) {
-            distrust(snapshot);
+            markCorrupt(snapshot);
             throw new CorruptLogException(path, 0, 0, "the disk returned a read error: " + e + ".");
         }
     }
@@ -507,7 +507,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         synchronized (this) {
             readers.computeIfPresent(path, (key, count) -> count == 1 ? null : count - 1);
         }
-        synchronized (naming) {
+        synchronized (namingLock) {
             if (!closed) {
                 try {
                     dropStale();
@@ -520,7 +520,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     @Override
     public Transfer receive(Snapshot snapshot) throws IOException {
-        synchronized (naming) {
+        synchronized (namingLock) {
             checkOpen();
             makeFolder();
             transfer = null;
@@ -544,7 +544,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     /** Stops all creating, renaming and deleting of files. Open readers keep working. */
     @Override
     public void close() throws IOException {
-        synchronized (naming) {
+        synchronized (namingLock) {
             closed = true;
             transfer = null;
             if (incoming != null) {
@@ -599,7 +599,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             try {
                 output.finish();
                 output.close();
-                return takeItsPlace();
+                return publish();
             } catch (StorageException e) {
                 failure = e;
                 throw e;
@@ -608,16 +608,16 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             }
         }
 
-        private boolean takeItsPlace() throws IOException {
+        private boolean publish() throws IOException {
             SnapshotPoint point = header.point();
-            synchronized (naming) {
+            synchronized (namingLock) {
                 checkOpen();
                 boolean newer = point.index() > point().index() || (point.index() == point().index() && isDamaged());
                 if (newer) {
                     disk.rename(path, SnapshotNames.snapshot(folder, point.index(), point.term()));
                     disk.syncDirectory(folder);
                     done = true;
-                    become(new Snapshot(point, header.id(), output.position()));
+                    makeCurrent(new Snapshot(point, header.id(), output.position()));
                 } else {
                     close();
                 }
@@ -645,8 +645,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             this.received = received;
         }
 
-        private void checkIsTheOne() throws StorageException {
-            synchronized (naming) {
+        private void checkIsCurrent() throws StorageException {
+            synchronized (namingLock) {
                 if (transfer != this) {
                     throw new StorageException("The snapshot transfer was closed or replaced by a newer transfer.");
                 }
@@ -660,19 +660,19 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
         @Override
         public void append(ByteBuffer piece) throws IOException {
-            checkIsTheOne();
+            checkIsCurrent();
             received.append(piece);
         }
 
         @Override
         public SnapshotPoint complete() throws IOException {
-            checkIsTheOne();
+            checkIsCurrent();
             return received.complete();
         }
 
         @Override
         public void close() throws IOException {
-            synchronized (naming) {
+            synchronized (namingLock) {
                 if (transfer == this) {
                     transfer = null;
                     if (!closed) {

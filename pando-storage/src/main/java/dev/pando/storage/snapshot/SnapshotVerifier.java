@@ -29,11 +29,11 @@ public final class SnapshotVerifier {
 
     /** Verifies every file in the snapshot directory. */
     public static SnapshotVerifier of(Disk disk, Path groupFolder, long group) throws IOException {
-        SnapshotVerifier survey = new SnapshotVerifier(disk, SnapshotNames.folder(groupFolder), group);
-        for (String name : disk.list(survey.folder)) {
-            survey.read(name);
+        SnapshotVerifier verifier = new SnapshotVerifier(disk, SnapshotNames.folder(groupFolder), group);
+        for (String name : disk.list(verifier.folder)) {
+            verifier.read(name);
         }
-        return survey;
+        return verifier;
     }
 
     private void read(String name) throws IOException {

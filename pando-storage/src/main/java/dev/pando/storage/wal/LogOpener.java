@@ -109,7 +109,7 @@ final class LogOpener {
                 found.configurations().values(),
                 snapshots.point().configuration().configuration(),
                 options.highestLevel());
-        vote.checkKnows(
+        vote.checkNotBehindLog(
                 Math.max(found.end().term(), snapshots.point().term()),
                 found.tail().scan().voteVersion());
         boolean restarts = found.lacks(snapshots.point());
@@ -124,7 +124,7 @@ final class LogOpener {
             return restart(vote, found, snapshots.point());
         }
         deleteAll(leftovers(disk.list(log), found));
-        rebuilt.forEach((segment, index) -> SealedSegmentCache.writeSidecar(disk, segment, index, options.notices()));
+        rebuilt.forEach((segment, index) -> SealedSegmentCache.writeIndexFile(disk, segment, index, options.notices()));
         return start(vote, found, snapshots);
     }
 
@@ -174,7 +174,7 @@ final class LogOpener {
 
     private Opened start(VoteFile vote, LogRecovery.Found found, FileSnapshotStore snapshots) throws IOException {
         try (Disk.File end = disk.open(found.activePath())) {
-            TornWriteCleaner.mend(
+            TornWriteCleaner.clean(
                     end, found.activePath(), found.active().header().key(), found.tail(), options.notices());
         }
         RefCountedFile file = new RefCountedFile(disk.openBlocks(found.activePath()));
@@ -220,7 +220,7 @@ final class LogOpener {
     /** Returns the files that a crash left unfinished, and those of segments that are no longer part of the log. */
     private static List<String> leftovers(List<String> names, LogRecovery.Found found) {
         Set<String> live = found.sealed().stream()
-                .flatMap(segment -> Stream.of(segment.path(), segment.sidecar()))
+                .flatMap(segment -> Stream.of(segment.path(), segment.indexFile()))
                 .map(path -> String.valueOf(path.getFileName()))
                 .collect(Collectors.toSet());
         live.add(String.valueOf(found.activePath().getFileName()));

@@ -137,7 +137,7 @@ public final class SegmentedLog implements LogStore {
                 counts.hardStateSynced();
             }
             if (prepared != null) {
-                prepared.carryOut(vote.version());
+                prepared.write(vote.version());
                 lastIndex = writer.end().index();
             }
             rememberNewSegment();

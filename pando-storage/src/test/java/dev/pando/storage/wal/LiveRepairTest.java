@@ -243,7 +243,7 @@ class LiveRepairTest {
 
     private static void rot(MemoryDisk disk, Path path, int at) throws IOException {
         disk.flip(path, at, 1);
-        disk.delete(SegmentNames.sidecarOf(path));
+        disk.delete(SegmentNames.indexFileOf(path));
     }
 
     private static boolean haveCommon(LiveRepair.Missing one, LiveRepair.Missing other) {

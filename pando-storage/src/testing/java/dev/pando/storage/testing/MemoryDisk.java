@@ -104,9 +104,9 @@ public final class MemoryDisk implements Disk {
      * unsynced name change is kept or lost.
      */
     public synchronized void crash(long seed) {
-        SplittableRandom luck = new SplittableRandom(seed);
+        SplittableRandom chance = new SplittableRandom(seed);
         for (NameChange change : pendingNames) {
-            if (luck.nextInt(3) > 0) {
+            if (chance.nextInt(3) > 0) {
                 makeDurable(change);
             }
         }
@@ -114,7 +114,7 @@ public final class MemoryDisk implements Disk {
         Set<MemoryFile> seen = new HashSet<>();
         for (MemoryFile file : durableNames.values()) {
             if (seen.add(file)) {
-                file.crash(luck);
+                file.crash(chance);
             }
         }
         names = new TreeMap<>(durableNames);

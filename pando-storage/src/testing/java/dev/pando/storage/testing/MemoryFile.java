@@ -124,14 +124,14 @@ final class MemoryFile {
     }
 
     private void keepSome(RandomGenerator random) {
-        int luck = random.nextInt(4);
-        if (luck == 0) {
+        int chance = random.nextInt(4);
+        if (chance == 0) {
             sync();
         }
         for (Change change : pending) {
-            if (luck > 1 && change instanceof Write write) {
+            if (chance > 1 && change instanceof Write write) {
                 keepSectors(write, random);
-            } else if (luck > 1 && change instanceof Truncate truncate && random.nextBoolean()) {
+            } else if (chance > 1 && change instanceof Truncate truncate && random.nextBoolean()) {
                 durable.truncate(truncate.size());
             }
         }

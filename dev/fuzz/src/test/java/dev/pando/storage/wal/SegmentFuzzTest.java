@@ -125,7 +125,7 @@ final class SegmentFuzzTest {
                 .putLong(40, 1 << 20)
                 .putInt(48, 99);
         for (byte[] each : new byte[][] {bytes, Checksums.mended(sidecar, 12)}) {
-            MemoryDisk disk = MemoryDisk.holding(Map.of(segment.sidecar(), each));
+            MemoryDisk disk = MemoryDisk.holding(Map.of(segment.indexFile(), each));
             Allocation.bounded(each.length, () -> {
                 SegmentIndex index = IndexFile.read(disk, segment);
                 assertThat(index == null || index.points() * 16 <= each.length).isTrue();

@@ -72,7 +72,7 @@ public final class SnapshotInput implements AutoCloseable {
     }
 
     /** Returns the end offset of the last valid chunk that lies entirely below the limit. Used to resume a transfer. */
-    public long soundUpTo(Notices notices) throws IOException {
+    public long validUpTo(Notices notices) throws IOException {
         try {
             while (loadWhole() != null) {
                 if (next() == null) {
@@ -156,7 +156,7 @@ public final class SnapshotInput implements AutoCloseable {
     }
 
     /** Checks that a file ends with its end marker, and so was not truncated. */
-    public static void checkEndsWhole(Disk.File file, Path path, SnapshotHeader.Found found) throws IOException {
+    public static void checkNotTruncated(Disk.File file, Path path, SnapshotHeader.Found found) throws IOException {
         int length = ChunkFormat.HEAD_BYTES + ChunkFormat.END_BYTES;
         long at = file.size() - length;
         ByteBuffer end = ByteBuffer.allocate(length);

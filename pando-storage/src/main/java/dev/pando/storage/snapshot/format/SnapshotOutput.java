@@ -12,7 +12,7 @@ public final class SnapshotOutput implements AutoCloseable {
      * The number of chunks stored uncompressed after one that compresses by less than a third. Data that compresses
      * poorly takes the longest to compress.
      */
-    private static final int NOT_TRIED = 15;
+    private static final int UNCOMPRESSED_CHUNKS = 15;
 
     private final Disk.File file;
     private final int syncBytes;
@@ -27,7 +27,7 @@ public final class SnapshotOutput implements AutoCloseable {
     private int filled;
 
     /** The number of chunks until compression is tried again. */
-    private int untilTried;
+    private int chunksUntilCompression;
 
     private long contentBytes;
     private int chunks;
@@ -93,8 +93,8 @@ public final class SnapshotOutput implements AutoCloseable {
         if (limit <= 0) {
             return 0;
         }
-        if (untilTried > 0) {
-            untilTried--;
+        if (chunksUntilCompression > 0) {
+            chunksUntilCompression--;
             return 0;
         }
         deflater.reset();
@@ -105,7 +105,7 @@ public final class SnapshotOutput implements AutoCloseable {
             length += deflater.deflate(deflated, ChunkFormat.HEAD_BYTES + length, limit - length);
         }
         boolean isWorthIt = deflater.finished() && length <= filled - filled / 3;
-        untilTried = isWorthIt ? 0 : NOT_TRIED;
+        chunksUntilCompression = isWorthIt ? 0 : UNCOMPRESSED_CHUNKS;
         return deflater.finished() ? length : 0;
     }
 

@@ -134,7 +134,7 @@ public final class IncomingSnapshot {
         }
         boolean resumes = false;
         try {
-            long sound = soundUpTo(file, path, header, durable, notices);
+            long sound = validUpTo(file, path, header, durable, notices);
             if (sound == 0) {
                 return null;
             }
@@ -152,7 +152,7 @@ public final class IncomingSnapshot {
         }
     }
 
-    private static long soundUpTo(Disk.File file, Path path, SnapshotHeader header, long length, Notices notices)
+    private static long validUpTo(Disk.File file, Path path, SnapshotHeader header, long length, Notices notices)
             throws IOException {
         ByteBuffer expected = header.encode();
         int headerLength = expected.capacity();
@@ -165,7 +165,7 @@ public final class IncomingSnapshot {
         }
         SnapshotHeader.Found found = new SnapshotHeader.Found(header, headerLength, SnapshotHeader.crcIn(expected));
         try (SnapshotInput input = new SnapshotInput(file, path, found, length)) {
-            return input.soundUpTo(notices);
+            return input.validUpTo(notices);
         }
     }
 

@@ -48,7 +48,7 @@ public record FrameHeader(
     public static final int MAX_SHARED_BYTES = 32 << 10;
 
     /** The same limit for a repair frame, not counting its padding. */
-    public static final int MAX_MENDED_BYTES = 2 * MAX_SHARED_BYTES;
+    public static final int MAX_REPAIR_FRAME_BYTES = 2 * MAX_SHARED_BYTES;
 
     /** The largest frame: the largest entry, plus a repair frame's padding, which is smaller than a header. */
     private static final int MAX_BYTES =
@@ -149,16 +149,16 @@ public record FrameHeader(
     /**
      * Returns the unverified size of a frame's header and directory, given its first {@link #BYTES} bytes.
      *
-     * @param room the number of bytes from the frame's start to the end of the file
+     * @param availableBytes the number of bytes from the frame's start to the end of the file
      * @return 0 if the bytes cannot be a frame
      */
-    public static int claimedHeadLength(ByteBuffer in, int at, long room) {
+    public static int claimedHeadLength(ByteBuffer in, int at, long availableBytes) {
         int length = in.getInt(at + LENGTH_AT);
         int count = in.getInt(at + COUNT_AT);
         int type = in.getInt(at + TYPE_AT);
         boolean plausible = in.getInt(at) == MAGIC
                 && length >= BYTES
-                && length <= Math.min(room, MAX_BYTES)
+                && length <= Math.min(availableBytes, MAX_BYTES)
                 && (type & 0xffffff) == 0
                 && FrameType.isKnown(type >>> 24)
                 && count >= 0
@@ -169,7 +169,7 @@ public record FrameHeader(
 
     /** Repair frames may be larger: the entries of several frames may go into fewer, which must fill the same space. */
     private static int maxSharedBytes(int type) {
-        return type == FrameType.MENDED.code() ? MAX_MENDED_BYTES + BYTES : MAX_SHARED_BYTES;
+        return type == FrameType.MENDED.code() ? MAX_REPAIR_FRAME_BYTES + BYTES : MAX_SHARED_BYTES;
     }
 
     /**
@@ -198,8 +198,8 @@ public record FrameHeader(
 
     /** Returns the checksum that the frame after the one at {@code at} chains to. */
     static int chainedCrcIn(ByteBuffer in, int at) {
-        boolean isMended = in.get(at + TYPE_AT) == FrameType.MENDED.code();
-        return isMended ? (int) in.getLong(at + SYNC_MARK_AT) : crcIn(in, at);
+        boolean isRepairFrame = in.get(at + TYPE_AT) == FrameType.MENDED.code();
+        return isRepairFrame ? (int) in.getLong(at + SYNC_MARK_AT) : crcIn(in, at);
     }
 
     /**

@@ -43,18 +43,18 @@ public final class IndexFile {
         try (Disk.File file = disk.create(unfinished)) {
             file.write(encode(segment, index), 0);
         }
-        disk.rename(unfinished, segment.sidecar());
+        disk.rename(unfinished, segment.indexFile());
     }
 
     /** Durably empties an index file. The empty file still shows that its segment was sealed. */
-    public static void empty(Disk disk, Path sidecar) throws IOException {
-        try (Disk.File file = disk.open(sidecar)) {
+    public static void empty(Disk disk, Path indexFile) throws IOException {
+        try (Disk.File file = disk.open(indexFile)) {
             file.truncate(0);
             file.sync();
         } catch (NoSuchFileException e) {
             // a missing file is just as invalid, once its absence is durable
         }
-        disk.syncDirectory(Objects.requireNonNull(sidecar.getParent()));
+        disk.syncDirectory(Objects.requireNonNull(indexFile.getParent()));
     }
 
     /** Reads a segment's index; returns null if its index file cannot be used. */
@@ -74,14 +74,14 @@ public final class IndexFile {
      * its segment, which bounds the allocation.
      */
     private static @Nullable ByteBuffer load(Disk disk, SealedSegment segment) throws IOException {
-        try (Disk.File file = disk.open(segment.sidecar())) {
+        try (Disk.File file = disk.open(segment.indexFile())) {
             long size = file.size();
             if (size < HEAD_BYTES || size > HEAD_BYTES + segment.end() || size % Long.BYTES != 0) {
                 return null;
             }
             ByteBuffer in = ByteBuffer.allocate((int) size);
-            boolean isSound = file.read(in, 0) == size && in.getLong(0) == MAGIC && in.getInt(CRC_AT) == crc(in);
-            return isSound ? in : null;
+            boolean isIntact = file.read(in, 0) == size && in.getLong(0) == MAGIC && in.getInt(CRC_AT) == crc(in);
+            return isIntact ? in : null;
         } catch (IOException e) {
             return null; // missing or unreadable
         }
@@ -91,8 +91,8 @@ public final class IndexFile {
      * Returns the segment salt recorded in an index file, for when the segment header is corrupt; 0 if there is no such
      * file.
      */
-    public static long saltIn(Disk disk, Path sidecar) throws IOException {
-        try (Disk.File file = disk.open(sidecar)) {
+    public static long saltIn(Disk disk, Path indexFile) throws IOException {
+        try (Disk.File file = disk.open(indexFile)) {
             ByteBuffer salt = ByteBuffer.allocate(Long.BYTES);
             return file.read(salt, SALT_AT) == Long.BYTES ? salt.getLong(0) : 0;
         } catch (IOException e) {

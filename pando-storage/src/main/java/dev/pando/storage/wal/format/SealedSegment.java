@@ -26,8 +26,8 @@ public record SealedSegment(Path path, SegmentHeader header, long firstFrame, lo
         return header.firstIndex();
     }
 
-    public Path sidecar() {
-        return SegmentNames.sidecarOf(path);
+    public Path indexFile() {
+        return SegmentNames.indexFileOf(path);
     }
 
     public SealedSegment withLimit(long index) {

@@ -20,23 +20,23 @@ import java.util.TreeSet;
  */
 public final class SegmentFile implements Disk.File {
     /** The placeholder byte. Differs from zero, which ends the log, and from the start of a frame. */
-    private static final byte MADE_UP = (byte) 0xeb;
+    private static final byte PLACEHOLDER = (byte) 0xeb;
 
     private static final int PIECE_BYTES = 1 << 20;
 
     private final Disk.File file;
     private final Path path;
-    private final boolean isRepaired;
+    private final boolean isForRepair;
 
     /** The file's original size. The file may since have been truncated. */
     private final long bytes;
 
-    private final Set<Long> madeUp = new TreeSet<>();
+    private final Set<Long> unreadableBlocks = new TreeSet<>();
 
-    private SegmentFile(Disk.File file, Path path, boolean isRepaired, long bytes) {
+    private SegmentFile(Disk.File file, Path path, boolean isForRepair, long bytes) {
         this.file = file;
         this.path = path;
-        this.isRepaired = isRepaired;
+        this.isForRepair = isForRepair;
         this.bytes = bytes;
     }
 
@@ -89,7 +89,7 @@ public final class SegmentFile implements Disk.File {
             if (isNothingReadable()) {
                 throw e;
             }
-            if (!isRepaired) {
+            if (!isForRepair) {
                 throw new CorruptLogException(path, position, 0, "the disk returned a read error: " + e + ".");
             }
             target.position(start);
@@ -104,8 +104,8 @@ public final class SegmentFile implements Disk.File {
             if (isReadable(at)) {
                 file.read(ByteBuffer.wrap(piece), at);
             } else {
-                Arrays.fill(piece, MADE_UP);
-                madeUp.add(at / Disk.BLOCK_BYTES * Disk.BLOCK_BYTES);
+                Arrays.fill(piece, PLACEHOLDER);
+                unreadableBlocks.add(at / Disk.BLOCK_BYTES * Disk.BLOCK_BYTES);
             }
             target.put(piece);
         }
@@ -139,18 +139,18 @@ public final class SegmentFile implements Disk.File {
                 return true;
             }
         }
-        return isMadeUp(file, from);
+        return isPlaceholder(file, from);
     }
 
     /** Returns whether a frame offset holds placeholder bytes, which means that the frame has not been repaired yet. */
-    public static boolean isMadeUp(Disk.File file, long at) throws IOException {
+    public static boolean isPlaceholder(Disk.File file, long at) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(FrameHeader.ALIGNMENT);
         file.read(first, at);
-        boolean isMadeUp = !first.hasRemaining();
+        boolean isPlaceholder = !first.hasRemaining();
         for (byte value : first.array()) {
-            isMadeUp &= value == MADE_UP;
+            isPlaceholder &= value == PLACEHOLDER;
         }
-        return isMadeUp;
+        return isPlaceholder;
     }
 
     /** Writes data. An unreadable block can only be written as a whole, so a repair pads it with placeholder bytes. */
@@ -162,7 +162,7 @@ public final class SegmentFile implements Disk.File {
         long first = position / Disk.BLOCK_BYTES * Disk.BLOCK_BYTES;
         long end = position + source.remaining();
         long last = Math.min(endOfBlock(end - 1), Math.max(end, file.size()));
-        if (!isRepaired || (isReadable(first) && isReadable(last - 1))) {
+        if (!isForRepair || (isReadable(first) && isReadable(last - 1))) {
             file.write(source, position);
             return;
         }
@@ -174,8 +174,8 @@ public final class SegmentFile implements Disk.File {
     }
 
     /** Returns the offsets of the blocks that have been read as placeholder bytes so far. */
-    public List<Long> madeUp() {
-        return List.copyOf(madeUp);
+    public List<Long> unreadableBlocks() {
+        return List.copyOf(unreadableBlocks);
     }
 
     /**
@@ -183,11 +183,11 @@ public final class SegmentFile implements Disk.File {
      *
      * @param blocks blocks that were unreadable during the scan but hold no missing data
      */
-    public void makeGood(List<Long> blocks) throws IOException {
+    public void overwriteUnreadable(List<Long> blocks) throws IOException {
         for (long at : blocks) {
             if (!isReadable(at)) {
                 byte[] block = new byte[(int) (Math.min(file.size(), endOfBlock(at)) - at)];
-                Arrays.fill(block, MADE_UP);
+                Arrays.fill(block, PLACEHOLDER);
                 file.write(ByteBuffer.wrap(block), at);
             }
         }
@@ -212,7 +212,7 @@ public final class SegmentFile implements Disk.File {
 
     /** Durably extends a truncated file to its original size. */
     public void lengthen() throws IOException {
-        if (isCutOff()) {
+        if (isTruncated()) {
             fillUpTo(bytes);
             file.sync();
         }
@@ -238,7 +238,7 @@ public final class SegmentFile implements Disk.File {
         return file.size();
     }
 
-    public boolean isCutOff() throws IOException {
+    public boolean isTruncated() throws IOException {
         return file.size() < bytes;
     }
 

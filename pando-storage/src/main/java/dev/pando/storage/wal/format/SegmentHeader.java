@@ -62,7 +62,7 @@ public record SegmentHeader(
     private static final int COMMIT_AT = 96;
     private static final int PREDECESSOR_CRC_AT = 104;
 
-    /** Zero unless the header was rebuilt; see {@link #encodeAnew}. */
+    /** Zero unless the header was rebuilt; see {@link #encodeReplacement}. */
     private static final int FREE_AT = 108;
 
     private static final int CONFIGURATION_AT = 112;
@@ -147,7 +147,7 @@ public record SegmentHeader(
      * @param length the original header's length; the configuration is omitted if it does not fit
      * @param crc the checksum that the first frame chains to
      */
-    public ByteBuffer encodeAnew(int length, int crc) {
+    public ByteBuffer encodeReplacement(int length, int crc) {
         ByteBuffer out = (length() <= length ? this : withoutConfiguration()).encode(length);
         int free = Checksum.solve(bits -> crcOf(out.putInt(FREE_AT, bits)), crc);
         return out.putInt(FREE_AT, free).putInt(CRC_AT, crc);
@@ -224,7 +224,7 @@ public record SegmentHeader(
         }
         if (!plausible || whole.getInt(CRC_AT) != crcOf(whole)) {
             if (plausible) { // every format version uses such a length
-                checkIsOfNoOther(format, whole, path);
+                checkNotNewerFormat(format, whole, path);
             }
             throw damaged(path, "the checksum of the segment header is wrong.");
         }
@@ -284,7 +284,7 @@ public record SegmentHeader(
      * Rejects a corrupt header of a newer format, which this version must not repair, unless the format field itself is
      * what is corrupt.
      */
-    private static void checkIsOfNoOther(int format, ByteBuffer damaged, Path path) throws UnknownFormatException {
+    private static void checkNotNewerFormat(int format, ByteBuffer damaged, Path path) throws UnknownFormatException {
         boolean isThisOne = damaged.getInt(CRC_AT) == crcOf(damaged.putInt(FORMAT_AT, FORMAT));
         if (Integer.compareUnsigned(format, FORMAT) > 0 && !isThisOne) {
             throw new UnknownFormatException(path, Integer.toUnsignedString(format) + " (and a corrupt header)", FORMAT);

@@ -51,7 +51,7 @@ public final class SegmentIndex {
      */
     public void apply(FrameHeader frame, long offset, LogEnd after, List<Long> configurationIndexes) {
         if (frame.firstIndex() <= end.index()) {
-            cut(frame.firstIndex());
+            truncate(frame.firstIndex());
         }
         if (frame.count() > 0) {
             if (pointDue || offset - offsets.get(offsets.size() - 1) >= INTERVAL_BYTES || isLarge(frame)) {
@@ -66,10 +66,10 @@ public final class SegmentIndex {
         endOffset = offset + frame.alignedLength();
     }
 
-    private void cut(long firstIndex) {
+    private void truncate(long firstIndex) {
         indexes.shrinkTo(indexes.floor(firstIndex - 1) + 1);
         offsets.shrinkTo(indexes.size());
-        runs.cut(firstIndex);
+        runs.truncate(firstIndex);
         configurations.removeIf(place -> place.index() >= firstIndex);
         pointDue = true;
     }

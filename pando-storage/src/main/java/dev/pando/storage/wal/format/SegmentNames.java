@@ -6,7 +6,7 @@ import java.util.List;
 /** The file names in a log's directory. */
 public final class SegmentNames {
     private static final String LOG = ".log";
-    private static final String SIDECAR = ".idx";
+    private static final String INDEX_FILE = ".idx";
     private static final String UNFINISHED = ".new";
     private static final int DIGITS = 16;
 
@@ -16,9 +16,9 @@ public final class SegmentNames {
         return directory.resolve("%016x".formatted(sequence) + LOG);
     }
 
-    public static Path sidecarOf(Path log) {
+    public static Path indexFileOf(Path log) {
         String name = String.valueOf(log.getFileName());
-        return log.resolveSibling(name.substring(0, DIGITS) + SIDECAR);
+        return log.resolveSibling(name.substring(0, DIGITS) + INDEX_FILE);
     }
 
     /** Returns a temporary name, used until the file is complete. Start-up deletes such files. */
@@ -32,7 +32,7 @@ public final class SegmentNames {
 
     /** Returns whether a name is that of a segment or of an index file. */
     public static boolean isSegment(String name) {
-        return isNumbered(name, LOG) || isNumbered(name, SIDECAR);
+        return isNumbered(name, LOG) || isNumbered(name, INDEX_FILE);
     }
 
     /** Returns the sequence numbers of the segments among the names; ascending if the names are sorted. */

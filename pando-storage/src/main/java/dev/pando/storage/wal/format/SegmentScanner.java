@@ -18,7 +18,7 @@ public final class SegmentScanner {
     private final FrameCursor cursor;
     private final SegmentIndex index;
     private final LastBlock lastBlock = new LastBlock();
-    private final List<Extent> mended = new ArrayList<>();
+    private final List<Extent> repairFrames = new ArrayList<>();
     private final long limit;
     private LogEnd end;
     private int lastCrc;
@@ -55,7 +55,7 @@ public final class SegmentScanner {
      * @param voteVersion the highest vote file version recorded in a frame; 0 for none
      * @param durableUpTo the offset below which everything is known to have been fsynced
      * @param lastBlock the content of the block in which the last valid frame ends
-     * @param mended the extents of the repair frames
+     * @param repairFrames the extents of the repair frames
      * @param problem why the scan stopped; null if it reached the limit
      */
     public record Result(
@@ -65,12 +65,12 @@ public final class SegmentScanner {
             long voteVersion,
             long durableUpTo,
             LastBlock lastBlock,
-            List<Extent> mended,
+            List<Extent> repairFrames,
             @Nullable BadFrameException problem) {
 
         /** Maps a former frame boundary to the start of the repair frame that now covers it, if any. */
         public long startOfFrame(long offset) {
-            for (Extent extent : mended) {
+            for (Extent extent : repairFrames) {
                 if (extent.offset() < offset && offset < extent.end()) {
                     return extent.offset();
                 }
@@ -94,7 +94,7 @@ public final class SegmentScanner {
                 scan.voteVersion,
                 scan.durableUpTo,
                 scan.lastBlock,
-                List.copyOf(scan.mended),
+                List.copyOf(scan.repairFrames),
                 problem);
     }
 
@@ -133,7 +133,7 @@ public final class SegmentScanner {
      * @param after the end of the log after the range
      * @param configurationIndexes the indexes of the readable configuration entries in the range
      */
-    public void passOver(FrameHeader standIn, int crc, LogEnd after, List<Long> configurationIndexes) {
+    public void skip(FrameHeader standIn, int crc, LogEnd after, List<Long> configurationIndexes) {
         index.startPoint();
         index.apply(standIn, index.endOffset(), after, configurationIndexes);
         index.startPoint();
@@ -178,7 +178,7 @@ public final class SegmentScanner {
         durableUpTo = Math.max(durableUpTo, header.syncMark());
         lastBlock.take(frame);
         if (header.type() == FrameType.MENDED) {
-            mended.add(new Extent(frame.offset(), frame.end()));
+            repairFrames.add(new Extent(frame.offset(), frame.end()));
         }
     }
 

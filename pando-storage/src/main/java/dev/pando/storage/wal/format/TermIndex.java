@@ -33,14 +33,14 @@ public final class TermIndex {
 
     /** Records the term of the entries from an index onwards. */
     public synchronized void append(long firstIndex, long term) {
-        cut(firstIndex);
+        truncate(firstIndex);
         if (runs.isEmpty() || last().term() != term) {
             runs.add(new TermRun(firstIndex, term));
         }
     }
 
     /** Removes the entries from an index onwards. */
-    public synchronized void cut(long fromIndex) {
+    public synchronized void truncate(long fromIndex) {
         while (!runs.isEmpty() && last().firstIndex() >= fromIndex) {
             runs.remove(runs.size() - 1);
         }

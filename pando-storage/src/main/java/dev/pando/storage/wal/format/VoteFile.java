@@ -182,7 +182,7 @@ public final class VoteFile implements AutoCloseable {
      * @param seen the highest vote file version recorded in the log
      * @throws LostVoteException if the latest version is lost
      */
-    public void checkKnows(long term, long seen) throws LostVoteException {
+    public void checkNotBehindLog(long term, long seen) throws LostVoteException {
         if (current.state().term() < term || current.number() < seen) {
             throw new LostVoteException(
                     path,

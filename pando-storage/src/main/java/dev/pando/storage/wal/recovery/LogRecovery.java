@@ -191,7 +191,7 @@ public final class LogRecovery {
             headers.addFirst(found);
             long before = found.header().predecessor().sequence();
             if (before >= sequence) {
-                throw damagedOrder(sequence, found.header(), "this segment names a predecessor that is not older than itself.");
+                throw inconsistentSegments(sequence, found.header(), "this segment names a predecessor that is not older than itself.");
             }
             sequence = before;
         }
@@ -202,14 +202,14 @@ public final class LogRecovery {
         LogEnd before = oldest.before();
         SnapshotPoint point = snapshots.point();
         if (!snapshots.covers(before.index())) {
-            throw damagedOrder(
+            throw inconsistentSegments(
                     oldest.sequence(),
                     oldest,
                     "the log starts with this segment instead of entry 1, and no snapshot covers the"
                             + " earlier entries.");
         }
         if (before.index() > 0 && before.index() == point.index() && before.term() != point.term()) {
-            throw damagedOrder(
+            throw inconsistentSegments(
                     oldest.sequence(),
                     oldest,
                     "the log starts after an entry of term " + before.term() + ", but that entry has term "
@@ -259,7 +259,7 @@ public final class LogRecovery {
             if (end < found.length()
                     || end > found.header().segmentBytes()
                     || next.firstIndex() <= found.header().firstIndex()) {
-                throw damagedOrder(found.header().sequence(), found.header(), "the next segment does not continue this one.");
+                throw inconsistentSegments(found.header().sequence(), found.header(), "the next segment does not continue this one.");
             }
             sealed.add(new SealedSegment(
                     path,
@@ -336,7 +336,7 @@ public final class LogRecovery {
         }
     }
 
-    private CorruptLogException damagedOrder(long sequence, SegmentHeader header, String what) {
+    private CorruptLogException inconsistentSegments(long sequence, SegmentHeader header, String what) {
         return new CorruptLogException(
                 SegmentNames.log(directory, sequence),
                 0,

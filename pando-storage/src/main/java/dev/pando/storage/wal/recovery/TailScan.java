@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param scan all valid frames
  * @param durableUpTo the offset below which everything is known to have been fsynced
- * @param garbageEnd the offset after the last non-zero byte; not above the end of the valid frames if nothing is torn
+ * @param nonZeroEnd the offset after the last non-zero byte; not above the end of the valid frames if nothing is torn
  */
-public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbageEnd) {
+public record TailScan(SegmentScanner.Result scan, long durableUpTo, long nonZeroEnd) {
     private static final int PIECE_BYTES = 1 << 20;
 
     /**
@@ -38,25 +38,25 @@ public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbag
         SegmentScanner.Result scan = SegmentScanner.scan(file, header, found.length(), found.crc(), size);
         long end = scan.index().endOffset();
         BadFrameException problem = scan.problem();
-        long garbageEnd = end;
+        long nonZeroEnd = end;
         if (problem != null) {
             if (end < durableUpTo) {
-                throw rot(path, scan, problem, "The vote file");
+                throw corruption(path, scan, problem, "The vote file");
             }
-            if (SegmentFile.isMadeUp(file, end)) {
+            if (SegmentFile.isPlaceholder(file, end)) {
                 throw new CorruptLogException(
                         path,
                         end,
                         scan.index().end().index() + 1,
                         "the disk could not read this data earlier, and it has not been repaired yet.");
             }
-            garbageEnd = garbageEnd(file, end, size);
-            Frame witness = laterWitness(file, header.key(), end, garbageEnd);
-            if (witness != null) {
-                throw rot(path, scan, problem, "A later frame, at offset " + witness.offset() + ",");
+            nonZeroEnd = nonZeroEnd(file, end, size);
+            Frame evidence = findFrameWrittenAfterSync(file, header.key(), end, nonZeroEnd);
+            if (evidence != null) {
+                throw corruption(path, scan, problem, "A later frame, at offset " + evidence.offset() + ",");
             }
         }
-        return new TailScan(scan, scan.startOfFrame(Math.max(durableUpTo, scan.durableUpTo())), garbageEnd);
+        return new TailScan(scan, scan.startOfFrame(Math.max(durableUpTo, scan.durableUpTo())), nonZeroEnd);
     }
 
     public SegmentIndex index() {
@@ -68,11 +68,11 @@ public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbag
         return scan.index().endOffset();
     }
 
-    boolean hasGarbage() {
-        return garbageEnd > end();
+    boolean hasTornWrite() {
+        return nonZeroEnd > end();
     }
 
-    public static long garbageEnd(Disk.File file, long from, long size) throws IOException {
+    public static long nonZeroEnd(Disk.File file, long from, long size) throws IOException {
         ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, size - from));
         long end = from;
         for (long at = from; at < size; at += piece.limit()) {
@@ -99,14 +99,14 @@ public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbag
         return -1;
     }
 
-    private static CorruptLogException rot(
-            Path path, SegmentScanner.Result scan, BadFrameException problem, String witness) {
+    private static CorruptLogException corruption(
+            Path path, SegmentScanner.Result scan, BadFrameException problem, String evidence) {
         long index = problem.index() > 0 ? problem.index() : scan.index().end().index() + 1;
         return new CorruptLogException(
                 path,
                 problem.offset(),
                 index,
-                problem.what() + " " + witness
+                problem.what() + " " + evidence
                         + " shows that this data had already been fsynced, so a crash cannot be the cause.");
     }
 
@@ -114,10 +114,10 @@ public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbag
      * Returns the end of the last readable frame, ignoring earlier corruption; the end of the header if there is no
      * frame.
      */
-    public static long endOfLastFrame(Disk.File file, SegmentHeader.Found found, long garbageEnd) throws IOException {
+    public static long endOfLastFrame(Disk.File file, SegmentHeader.Found found, long nonZeroEnd) throws IOException {
         FrameCursor cursor = new FrameCursor(file, found.header().key(), found.length(), file.size(), PIECE_BYTES);
         long end = found.length();
-        for (Frame frame = cursor.find(garbageEnd); frame != null; frame = cursor.find(garbageEnd)) {
+        for (Frame frame = cursor.find(nonZeroEnd); frame != null; frame = cursor.find(nonZeroEnd)) {
             end = frame.end();
             cursor.moveTo(end);
         }
@@ -128,13 +128,13 @@ public record TailScan(SegmentScanner.Result scan, long durableUpTo, long garbag
      * Searches after invalid data for a frame written after that data was fsynced. Such a frame proves that the data is
      * corrupt rather than torn by a crash.
      */
-    public static @Nullable Frame laterWitness(Disk.File file, SegmentKey key, long end, long garbageEnd)
+    public static @Nullable Frame findFrameWrittenAfterSync(Disk.File file, SegmentKey key, long end, long nonZeroEnd)
             throws IOException {
         FrameCursor cursor = new FrameCursor(file, key, end, file.size(), PIECE_BYTES);
         long from = end + FrameHeader.ALIGNMENT;
         while (true) {
             cursor.moveTo(from);
-            Frame frame = cursor.find(garbageEnd);
+            Frame frame = cursor.find(nonZeroEnd);
             if (frame == null || frame.header().syncMark() > end) {
                 return frame;
             }

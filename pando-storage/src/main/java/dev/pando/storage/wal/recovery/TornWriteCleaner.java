@@ -22,22 +22,22 @@ public final class TornWriteCleaner {
      * are not known to be fsynced: after a failed fsync they may exist only in the page cache, marked as clean. Takes
      * one fsync before any other write, or none after a clean shutdown.
      */
-    public static void mend(Disk.File file, Path path, SegmentKey key, TailScan tail, Notices notices)
+    public static void clean(Disk.File file, Path path, SegmentKey key, TailScan tail, Notices notices)
             throws IOException {
         long from = tail.durableUpTo();
-        if (tail.hasGarbage()) {
+        if (tail.hasTornWrite()) {
             notices.warn(
                     "{}: discarded {} bytes at offset {} that a crash left partially written. They"
                             + " were never acknowledged; the log continues after entry {}.",
                     path,
-                    tail.garbageEnd() - tail.end(),
+                    tail.nonZeroEnd() - tail.end(),
                     tail.end(),
                     tail.index().end().index());
         } else if (from == tail.end()) {
             return;
         }
         rewrite(file, path, new FrameCursor(file, key, from, tail.end(), PIECE_BYTES), tail.end());
-        clear(file, tail.end(), tail.garbageEnd());
+        clear(file, tail.end(), tail.nonZeroEnd());
         file.sync();
     }
 

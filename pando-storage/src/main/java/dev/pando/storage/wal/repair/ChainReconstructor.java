@@ -96,9 +96,9 @@ final class ChainReconstructor {
         long latest = present.isEmpty() ? 1 : Collections.max(present);
         long newest = Math.max(latest, remembered == null ? sealedUpTo(latest) + 1 : remembered.sequence());
         for (long sequence : present) {
-            SalvagedSegment remains = read(sequence);
-            if (remains != null) {
-                segments.put(sequence, remains);
+            SalvagedSegment salvaged = read(sequence);
+            if (salvaged != null) {
+                segments.put(sequence, salvaged);
             }
         }
         LogPosition durable = endOf(newest);
@@ -107,13 +107,13 @@ final class ChainReconstructor {
 
     /** Returns {@code latest} if that segment was sealed, otherwise 0. Only a sealed segment has an index file. */
     private long sealedUpTo(long latest) throws IOException {
-        Path sidecar = SegmentNames.sidecarOf(SegmentNames.log(directory, latest));
-        return disk.exists(sidecar) ? latest : 0;
+        Path indexFile = SegmentNames.indexFileOf(SegmentNames.log(directory, latest));
+        return disk.exists(indexFile) ? latest : 0;
     }
 
     private List<SalvagedSegment> followBack(long newest) throws IOException {
         List<SalvagedSegment> chain = new ArrayList<>();
-        SalvagedSegment next = withWhatWasBefore(remains(newest));
+        SalvagedSegment next = withLostPrefix(salvaged(newest));
         chain.add(next);
         long sequence = next.header().predecessor().sequence();
         while (sequence != 0 && sequence < next.header().sequence()) {
@@ -123,8 +123,8 @@ final class ChainReconstructor {
                 }
                 segments.put(sequence, lostBefore(next.header()));
             }
-            next = withWhatWasBefore(
-                    remains(sequence).reaching(next.header().predecessor().end()));
+            next = withLostPrefix(
+                    salvaged(sequence).reaching(next.header().predecessor().end()));
             chain.add(next);
             sequence = next.header().predecessor().sequence();
         }
@@ -136,7 +136,7 @@ final class ChainReconstructor {
      * Handles a log that started after a snapshot that is now corrupt: the earlier entries are modelled as a lost
      * segment. An interrupted repair may already have written that segment.
      */
-    private SalvagedSegment withWhatWasBefore(SalvagedSegment first) throws IOException {
+    private SalvagedSegment withLostPrefix(SalvagedSegment first) throws IOException {
         SegmentHeader header = first.header();
         LogEnd before = header.before();
         long sequence = header.sequence() - 1;
@@ -145,13 +145,13 @@ final class ChainReconstructor {
         }
         SegmentHeader.Predecessor known = endingWith(before, header.sequence());
         if (known != null) {
-            return first.goingOnFrom(known);
+            return first.withPredecessor(known);
         }
         segments.put(sequence, lost(sequence, null, before.index(), ANY_END));
-        return first.goingOnFrom(new SegmentHeader.Predecessor(sequence, ANY_END, 0));
+        return first.withPredecessor(new SegmentHeader.Predecessor(sequence, ANY_END, 0));
     }
 
-    private SalvagedSegment remains(long sequence) {
+    private SalvagedSegment salvaged(long sequence) {
         return Objects.requireNonNull(segments.get(sequence));
     }
 
@@ -169,35 +169,35 @@ final class ChainReconstructor {
      * lost, it may have held any entries.
      */
     private LogPosition endOf(long newest) throws IOException {
-        SalvagedSegment remains = segments.get(newest);
-        if (remains != null && !isEndLost(remains)) {
-            return remembered == null ? behindAll(remains) : remembered;
+        SalvagedSegment salvaged = segments.get(newest);
+        if (salvaged != null && !isEndLost(salvaged)) {
+            return remembered == null ? afterAllData(salvaged) : remembered;
         }
-        if (remains == null) {
+        if (salvaged == null) {
             segments.put(newest, lostNewest(newest));
         }
-        return remains == null || !remains.isHeaderSound()
+        return salvaged == null || !salvaged.isHeaderIntact()
                 ? LogPosition.somewhereIn(newest)
-                : new LogPosition(newest, remains.header().segmentBytes());
+                : new LogPosition(newest, salvaged.header().segmentBytes());
     }
 
     /**
      * Returns a position after all data in the newest segment. Without a recorded durable position, an invalid tail
      * could be torn or corrupt, and must be treated as corrupt.
      */
-    private LogPosition behindAll(SalvagedSegment newest) throws IOException {
+    private LogPosition afterAllData(SalvagedSegment newest) throws IOException {
         try (SegmentFile file = newest.open(disk)) {
             long end =
                     CorruptionScanner.ofNewest(file, newest.found(), 0).index().endOffset();
-            long garbageEnd = TailScan.garbageEnd(file, end, newest.header().segmentBytes());
-            return garbageEnd > end ? new LogPosition(newest.header().sequence(), garbageEnd) : LogPosition.NONE;
+            long nonZeroEnd = TailScan.nonZeroEnd(file, end, newest.header().segmentBytes());
+            return nonZeroEnd > end ? new LogPosition(newest.header().sequence(), nonZeroEnd) : LogPosition.NONE;
         }
     }
 
     /** Returns whether a truncated file may have held more entries. An intact log ends in zeros. */
     private boolean isEndLost(SalvagedSegment newest) throws IOException {
         try (SegmentFile file = newest.open(disk)) {
-            if (!file.isCutOff()) {
+            if (!file.isTruncated()) {
                 return false;
             }
             long durable =
@@ -206,7 +206,7 @@ final class ChainReconstructor {
                     .index()
                     .endOffset();
             long left = file.sizeOnDisk();
-            return end + FrameHeader.ALIGNMENT > left || TailScan.garbageEnd(file, end, left) > end;
+            return end + FrameHeader.ALIGNMENT > left || TailScan.nonZeroEnd(file, end, left) > end;
         }
     }
 
@@ -218,7 +218,7 @@ final class ChainReconstructor {
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
             try {
                 return new SalvagedSegment(
-                        path, SegmentHeader.readOfAny(file, path, group, sequence), SalvagedSegment.State.SOUND);
+                        path, SegmentHeader.readOfAny(file, path, group, sequence), SalvagedSegment.State.INTACT);
             } catch (CorruptLogException damaged) {
                 SegmentHeader.Found corrected = SegmentHeader.readCorrected(file, path, group, sequence);
                 SegmentHeader.Found found = corrected == null ? headerOf(file, path, sequence) : corrected;
@@ -233,7 +233,7 @@ final class ChainReconstructor {
      */
     private SegmentHeader.@Nullable Found headerOf(SegmentFile file, Path path, long sequence) throws IOException {
         HeaderReconstructor frames = HeaderReconstructor.in(
-                file, group, SegmentHeader.saltIn(file), IndexFile.saltIn(disk, SegmentNames.sidecarOf(path)));
+                file, group, SegmentHeader.saltIn(file), IndexFile.saltIn(disk, SegmentNames.indexFileOf(path)));
         if (frames == null) {
             return null;
         }
@@ -259,7 +259,7 @@ final class ChainReconstructor {
         boolean isUsual = size == options.segmentBytes()
                 || segments.values().stream()
                         .anyMatch(
-                                other -> other.isHeaderSound() && other.header().segmentBytes() == size);
+                                other -> other.isHeaderIntact() && other.header().segmentBytes() == size);
         return isUsual ? size : SalvagedSegment.inBlocks(size + 1);
     }
 
@@ -324,34 +324,34 @@ final class ChainReconstructor {
 
     /** Returns the newest earlier segment that holds or held an entry; null if there is none. */
     private @Nullable Former formerWith(long index, long sequence) throws IOException {
-        SalvagedSegment remains = before(sequence, index);
-        return remains == null ? null : Former.read(disk, remains, false);
+        SalvagedSegment salvaged = before(sequence, index);
+        return salvaged == null ? null : Former.read(disk, salvaged, false);
     }
 
     /** Returns that segment as a predecessor if it holds the entry with the given term, ignoring earlier corruption. */
     private SegmentHeader.@Nullable Predecessor endingWith(LogEnd end, long sequence) throws IOException {
-        SalvagedSegment remains = before(sequence, end.index());
-        Former former = remains == null ? null : Former.read(disk, remains, true);
+        SalvagedSegment salvaged = before(sequence, end.index());
+        Former former = salvaged == null ? null : Former.read(disk, salvaged, true);
         return former != null && former.has(end) ? former.asPredecessor() : null;
     }
 
     private @Nullable SalvagedSegment before(long sequence, long index) {
         return segments.headMap(sequence, false).descendingMap().values().stream()
-                .filter(remains -> remains.header().firstIndex() <= index)
+                .filter(salvaged -> salvaged.header().firstIndex() <= index)
                 .findFirst()
                 .orElse(null);
     }
 
     /** A candidate predecessor of a segment that no longer records which segment it continued. */
-    private record Former(SegmentHeader header, CorruptionScanner.Result result, long garbageEnd) {
+    private record Former(SegmentHeader header, CorruptionScanner.Result result, long nonZeroEnd) {
 
         /** @param isWhole whether readable frames at the end count even if earlier data is corrupt */
-        static Former read(Disk disk, SalvagedSegment remains, boolean isWhole) throws IOException {
-            try (SegmentFile file = remains.open(disk)) {
-                SegmentHeader header = remains.header();
-                long garbageEnd = TailScan.garbageEnd(file, remains.found().length(), header.segmentBytes());
-                long durableUpTo = isWhole ? TailScan.endOfLastFrame(file, remains.found(), garbageEnd) : 0;
-                return new Former(header, CorruptionScanner.ofNewest(file, remains.found(), durableUpTo), garbageEnd);
+        static Former read(Disk disk, SalvagedSegment salvaged, boolean isWhole) throws IOException {
+            try (SegmentFile file = salvaged.open(disk)) {
+                SegmentHeader header = salvaged.header();
+                long nonZeroEnd = TailScan.nonZeroEnd(file, salvaged.found().length(), header.segmentBytes());
+                long durableUpTo = isWhole ? TailScan.endOfLastFrame(file, salvaged.found(), nonZeroEnd) : 0;
+                return new Former(header, CorruptionScanner.ofNewest(file, salvaged.found(), durableUpTo), nonZeroEnd);
             }
         }
 
@@ -371,9 +371,9 @@ final class ChainReconstructor {
 
         /** Returns this segment as a predecessor that includes its invalid tail; null if it has none. */
         SegmentHeader.@Nullable Predecessor asDamagedPredecessor() {
-            return garbageEnd > result.index().endOffset()
+            return nonZeroEnd > result.index().endOffset()
                     ? new SegmentHeader.Predecessor(
-                            header.sequence(), FrameHeader.align(garbageEnd), result.lastCrc() + 1)
+                            header.sequence(), FrameHeader.align(nonZeroEnd), result.lastCrc() + 1)
                     : null;
         }
 

@@ -26,13 +26,13 @@ record CorruptPrefixDropper(Disk disk, Path directory, long group, LogOptions op
         SnapshotPoint point = log.snapshot();
         int at = log.partOf(point.index() + 1);
         if (log.endIndex() <= point.index() || log.termAt(point.index()) != point.term()) {
-            beginAnew(point);
-        } else if (log.part(at).result().holes().isEmpty()) {
+            resetToSnapshot(point);
+        } else if (log.part(at).result().ranges().isEmpty()) {
             dropBefore(at);
         } else if (!beginWithin(at, point, List.of())) {
             return false;
         }
-        sayDropped(point);
+        logDropped(point);
         return true;
     }
 
@@ -46,12 +46,12 @@ record CorruptPrefixDropper(Disk disk, Path directory, long group, LogOptions op
         SnapshotPoint point = log.snapshot();
         boolean isDone = beginWithin(at, point, given);
         if (isDone) {
-            sayDropped(point);
+            logDropped(point);
         }
         return isDone;
     }
 
-    private void sayDropped(SnapshotPoint point) {
+    private void logDropped(SnapshotPoint point) {
         options.notices()
                 .info(
                         "{}: discarded the corrupt entries and all earlier ones. The log now starts"
@@ -61,7 +61,7 @@ record CorruptPrefixDropper(Disk disk, Path directory, long group, LogOptions op
     }
 
     /** Resets a log that does not continue the snapshot. Any entries after a conflicting entry were never committed. */
-    private void beginAnew(SnapshotPoint point) throws IOException {
+    private void resetToSnapshot(SnapshotPoint point) throws IOException {
         if (log.commitIndex() >= point.index() && log.termAt(point.index()) != point.term()) {
             throw new CorruptLogException(
                     log.newest().path(),
@@ -76,7 +76,7 @@ record CorruptPrefixDropper(Disk disk, Path directory, long group, LogOptions op
 
     private void dropBefore(int at) throws IOException {
         for (int i = at - 1; i >= 0; i--) {
-            disk.delete(SegmentNames.sidecarOf(log.part(i).path()));
+            disk.delete(SegmentNames.indexFileOf(log.part(i).path()));
             disk.delete(log.part(i).path());
         }
         disk.syncDirectory(directory);

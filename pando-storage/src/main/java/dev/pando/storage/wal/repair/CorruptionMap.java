@@ -41,19 +41,19 @@ final class CorruptionMap {
      * A scanned segment, with its successor's header (null for the newest) and the offsets of its unreadable blocks.
      */
     record Part(
-            SalvagedSegment remains,
+            SalvagedSegment salvaged,
             @Nullable SealedSegment sealed,
             @Nullable SegmentHeader next,
             long durableUpTo,
             CorruptionScanner.Result result,
-            List<Long> madeUp) {
+            List<Long> unreadableBlocks) {
 
         Path path() {
-            return remains.path();
+            return salvaged.path();
         }
 
         SegmentHeader header() {
-            return remains.header();
+            return salvaged.header();
         }
 
         long firstIndex() {
@@ -69,16 +69,16 @@ final class CorruptionMap {
          */
         long usedUpTo() {
             long end = result.index().endOffset();
-            for (int i = result.holes().size() - 1; i >= 0; i--) {
-                CorruptRange.LostFrames hole = result.holes().get(i).frames();
-                boolean hadNothing = hole.after().index() == hole.before().index();
-                end = hadNothing && hole.endOffset() == end ? hole.offset() : end;
+            for (int i = result.ranges().size() - 1; i >= 0; i--) {
+                CorruptRange.LostFrames range = result.ranges().get(i).frames();
+                boolean hadNothing = range.after().index() == range.before().index();
+                end = hadNothing && range.endOffset() == end ? range.offset() : end;
             }
             return end;
         }
 
         Part durableUpTo(long offset) {
-            return new Part(remains, sealed, next, offset, result, madeUp);
+            return new Part(salvaged, sealed, next, offset, result, unreadableBlocks);
         }
 
         long limitIndex() {
@@ -87,7 +87,7 @@ final class CorruptionMap {
     }
 
     /** A corrupt range, and the position of its segment in the list of parts. */
-    record Damaged(int at, CorruptRange hole) {}
+    record Damaged(int at, CorruptRange range) {}
 
     private CorruptionMap(Disk disk, long group, SnapshotPoint snapshot, LogPosition durable) {
         this.disk = disk;
@@ -122,13 +122,13 @@ final class CorruptionMap {
     }
 
     private Part examine(
-            SalvagedSegment remains, @Nullable SealedSegment sealed, @Nullable SegmentHeader next, long durableUpTo)
+            SalvagedSegment salvaged, @Nullable SealedSegment sealed, @Nullable SegmentHeader next, long durableUpTo)
             throws IOException {
-        try (SegmentFile file = remains.open(disk)) {
+        try (SegmentFile file = salvaged.open(disk)) {
             CorruptionScanner.Result result = sealed == null || next == null
-                    ? CorruptionScanner.ofNewest(file, remains.found(), durableUpTo)
-                    : CorruptionScanner.ofSealed(file, sealed, remains.found(), next);
-            return new Part(remains, sealed, next, durableUpTo, result, file.madeUp());
+                    ? CorruptionScanner.ofNewest(file, salvaged.found(), durableUpTo)
+                    : CorruptionScanner.ofSealed(file, sealed, salvaged.found(), next);
+            return new Part(salvaged, sealed, next, durableUpTo, result, file.unreadableBlocks());
         }
     }
 
@@ -140,19 +140,19 @@ final class CorruptionMap {
     /** Scans a segment again after it was written to. */
     void examineAgain(int at) throws IOException {
         Part part = parts.get(at);
-        parts.set(at, examine(part.remains(), part.sealed(), part.next(), part.durableUpTo()));
+        parts.set(at, examine(part.salvaged(), part.sealed(), part.next(), part.durableUpTo()));
     }
 
     /** Rewrites corrupt headers and extends truncated files. Call once no entries are missing. */
     void restore(Notices notices) throws IOException {
         for (Part part : parts) {
-            SalvagedSegment remains = part.remains();
-            remains.restore(
+            SalvagedSegment salvaged = part.salvaged();
+            salvaged.restore(
                     disk,
-                    remains.isHeaderSound()
+                    salvaged.isHeaderIntact()
                             ? null
                             : configurationAt(part.header().before().index()),
-                    part.madeUp(),
+                    part.unreadableBlocks(),
                     notices);
         }
     }
@@ -173,9 +173,9 @@ final class CorruptionMap {
      * Returns whether a range covers all frames of a sealed segment, which may then be rebuilt with another first
      * index.
      */
-    boolean isAllLost(int at, CorruptRange.LostFrames hole) {
+    boolean isAllLost(int at, CorruptRange.LostFrames range) {
         SealedSegment sealed = part(at).sealed();
-        return sealed != null && hole.offset() == sealed.firstFrame() && hole.endOffset() == sealed.end();
+        return sealed != null && range.offset() == sealed.firstFrame() && range.endOffset() == sealed.end();
     }
 
     /** Returns the position that this member's snapshot covers. */
@@ -187,20 +187,20 @@ final class CorruptionMap {
      * Returns the next range to repair, or null if nothing is corrupt. Ranges come in log order, because what is known
      * about lost frames depends on the data before them. Ranges that the snapshot covers come last.
      *
-     * @param isCoveredGone whether other members have compacted the entries that the snapshot covers. A range that
+     * @param isCoveredCompacted whether other members have compacted the entries that the snapshot covers. A range that
      *     spans the snapshot's index then comes after all later ranges, because the rest of its segment must be intact
      */
-    @Nullable Damaged next(boolean isCoveredGone) {
+    @Nullable Damaged next(boolean isCoveredCompacted) {
         Damaged across = null;
         Damaged needless = null;
         for (int at = 0; at < parts.size(); at++) {
-            for (CorruptRange hole : parts.get(at).result().holes()) {
-                if (isCoveredGone && hole.isAcross(snapshot.index())) {
-                    across = new Damaged(at, hole);
-                } else if (hole.lastIndex() > snapshot.index()) {
-                    return new Damaged(at, hole);
+            for (CorruptRange range : parts.get(at).result().ranges()) {
+                if (isCoveredCompacted && range.isAcross(snapshot.index())) {
+                    across = new Damaged(at, range);
+                } else if (range.lastIndex() > snapshot.index()) {
+                    return new Damaged(at, range);
                 } else if (needless == null) {
-                    needless = new Damaged(at, hole);
+                    needless = new Damaged(at, range);
                 }
             }
         }
@@ -212,9 +212,9 @@ final class CorruptionMap {
      * frames, or the end of the log was in them.
      */
     @Nullable Damaged widened(Damaged damaged) {
-        List<CorruptRange> holes = part(damaged.at()).result().holes();
-        CorruptRange.LostFrames frames = damaged.hole().frames();
-        return holes.get(holes.size() - 1) instanceof CorruptRange.LostFrames last
+        List<CorruptRange> ranges = part(damaged.at()).result().ranges();
+        CorruptRange.LostFrames frames = damaged.range().frames();
+        return ranges.get(ranges.size() - 1) instanceof CorruptRange.LostFrames last
                         && last.offset() >= frames.endOffset()
                         && last.lastIndex() != LogRepair.UNKNOWN
                 ? new Damaged(damaged.at(), frames.upTo(last.endOffset(), last.nextCrc(), last.after()))
@@ -223,9 +223,9 @@ final class CorruptionMap {
 
     /** Returns the log's last index; {@link LogRepair#UNKNOWN} if the end of the log is corrupt. */
     long endIndex() {
-        List<CorruptRange> holes = newest().result().holes();
-        boolean endsInDamage = !holes.isEmpty() && holes.get(holes.size() - 1).lastIndex() == LogRepair.UNKNOWN;
-        return endsInDamage
+        List<CorruptRange> ranges = newest().result().ranges();
+        boolean endsInCorruption = !ranges.isEmpty() && ranges.get(ranges.size() - 1).lastIndex() == LogRepair.UNKNOWN;
+        return endsInCorruption
                 ? LogRepair.UNKNOWN
                 : newest().result().index().end().index();
     }
@@ -241,7 +241,7 @@ final class CorruptionMap {
     /** Returns the size that the files had from a position onwards; {@link Long#MAX_VALUE} if a file is lost. */
     long bytesFrom(int at, long offset) {
         boolean isAnyLost = parts.subList(at, parts.size()).stream()
-                .anyMatch(part -> part.remains().state() == SalvagedSegment.State.LOST);
+                .anyMatch(part -> part.salvaged().state() == SalvagedSegment.State.LOST);
         if (isAnyLost || durable.isSomewhere()) {
             return Long.MAX_VALUE;
         }
@@ -290,7 +290,7 @@ final class CorruptionMap {
             return List.of();
         }
         SegmentIndex.Span span = part.result().index().span(from, part.limitIndex());
-        try (SegmentFile file = part.remains().open(disk)) {
+        try (SegmentFile file = part.salvaged().open(disk)) {
             return LogReader.readFrames(file, part.path(), part.header().key(), span, from, to);
         } catch (CorruptLogException e) {
             return List.of();

@@ -35,7 +35,7 @@ public final class CorruptionScanner {
     private final SegmentScanner scan;
     private final long limit;
     private final FrameCursor finder;
-    private final List<CorruptRange> holes = new ArrayList<>();
+    private final List<CorruptRange> ranges = new ArrayList<>();
 
     private CorruptionScanner(Disk.File file, SegmentHeader.Found found, long limit) {
         this.file = file;
@@ -49,13 +49,13 @@ public final class CorruptionScanner {
      * The contents and corrupt ranges of a segment.
      *
      * @param index the index of all entries, including the missing ones
-     * @param holes the corrupt ranges, in file order
+     * @param ranges the corrupt ranges, in file order
      * @param voteVersion the highest vote file version recorded in a valid frame; 0 for none
      * @param commitIndex the highest commit index recorded in the header or a valid frame
      * @param lastCrc the checksum that a following frame or segment chains to
      */
     public record Result(
-            SegmentIndex index, List<CorruptRange> holes, long voteVersion, long commitIndex, int lastCrc) {}
+            SegmentIndex index, List<CorruptRange> ranges, long voteVersion, long commitIndex, int lastCrc) {}
 
     /**
      * Scans a sealed segment.
@@ -65,12 +65,12 @@ public final class CorruptionScanner {
      */
     static Result ofSealed(Disk.File file, SealedSegment segment, SegmentHeader.Found found, SegmentHeader next)
             throws IOException {
-        CorruptionScanner examination = new CorruptionScanner(file, found, segment.end());
-        while (examination.scan.run() != null) {
-            examination.passOverDamage(segment.lastCrc(), next.before());
+        CorruptionScanner scanner = new CorruptionScanner(file, found, segment.end());
+        while (scanner.scan.run() != null) {
+            scanner.skipCorruption(segment.lastCrc(), next.before());
         }
-        examination.leaveOutWhatWasCut(segment.lastCrc(), next.before());
-        if (examination.scan.lastCrc() != segment.lastCrc()) {
+        scanner.extendOverTruncatedEntries(segment.lastCrc(), next.before());
+        if (scanner.scan.lastCrc() != segment.lastCrc()) {
             throw new CorruptLogException(
                     segment.path(),
                     segment.end(),
@@ -78,7 +78,7 @@ public final class CorruptionScanner {
                     "the segment's last frame does not match the checksum recorded in the next"
                             + " segment's header.");
         }
-        return examination.result();
+        return scanner.result();
     }
 
     /**
@@ -88,32 +88,32 @@ public final class CorruptionScanner {
      */
     static Result ofNewest(SegmentFile file, SegmentHeader.Found found, long durableUpTo) throws IOException {
         long size = found.header().segmentBytes();
-        CorruptionScanner examination = new CorruptionScanner(file, found, size);
-        boolean endsInDamage = false;
-        while (!endsInDamage && examination.scan.run() != null) {
-            long at = examination.position();
-            long garbageEnd = TailScan.garbageEnd(file, at, size);
-            boolean isLost = file.isLost(at, garbageEnd);
+        CorruptionScanner scanner = new CorruptionScanner(file, found, size);
+        boolean endsInCorruption = false;
+        while (!endsInCorruption && scanner.scan.run() != null) {
+            long at = scanner.position();
+            long nonZeroEnd = TailScan.nonZeroEnd(file, at, size);
+            boolean isLost = file.isLost(at, nonZeroEnd);
             boolean isMarked = at < durableUpTo
-                    || TailScan.laterWitness(file, found.header().key(), at, garbageEnd) != null;
-            if (isLost && !isMarked && examination.isUnused()) {
-                examination.passOver(
-                        Math.min(size, FrameHeader.align(garbageEnd)),
-                        examination.scan.lastCrc() + 1,
-                        examination.scan.index().end());
+                    || TailScan.findFrameWrittenAfterSync(file, found.header().key(), at, nonZeroEnd) != null;
+            if (isLost && !isMarked && scanner.isUnused()) {
+                scanner.skip(
+                        Math.min(size, FrameHeader.align(nonZeroEnd)),
+                        scanner.scan.lastCrc() + 1,
+                        scanner.scan.index().end());
                 continue;
             }
             if (!isMarked && !isLost) { // a torn write, not corruption
                 break;
             }
-            endsInDamage = !examination.passOverDamage(durableUpTo, garbageEnd);
+            endsInCorruption = !scanner.skipCorruption(durableUpTo, nonZeroEnd);
         }
-        examination.leaveOutWhatWasCut(
-                examination.scan.lastCrc(), examination.scan.index().end());
-        if (endsInDamage) {
-            examination.endsInDamage(durableUpTo);
+        scanner.extendOverTruncatedEntries(
+                scanner.scan.lastCrc(), scanner.scan.index().end());
+        if (endsInCorruption) {
+            scanner.endsInCorruption(durableUpTo);
         }
-        return examination.result();
+        return scanner.result();
     }
 
     /** Returns whether zeros follow. Frames have no gaps, so the log ends here unless other evidence says otherwise. */
@@ -123,7 +123,7 @@ public final class CorruptionScanner {
     }
 
     private Result result() {
-        return new Result(scan.index(), List.copyOf(holes), scan.voteVersion(), scan.commitIndex(), scan.lastCrc());
+        return new Result(scan.index(), List.copyOf(ranges), scan.voteVersion(), scan.commitIndex(), scan.lastCrc());
     }
 
     private long position() {
@@ -134,13 +134,13 @@ public final class CorruptionScanner {
      * Skips corruption in the newest segment. Fails unless a later frame or the corrupt frame itself shows what was
      * lost.
      */
-    private boolean passOverDamage(long durableUpTo, long garbageEnd) throws IOException {
-        return passOverRecords() || passOverFrames() || passOverLastFrame(durableUpTo, garbageEnd);
+    private boolean skipCorruption(long durableUpTo, long nonZeroEnd) throws IOException {
+        return skipCorruptRecords() || skipCorruptFrames() || skipCorruptLastFrame(durableUpTo, nonZeroEnd);
     }
 
     /** Records a corrupt end of the log. How far this member had acknowledged entries is then unknown. */
-    private void endsInDamage(long durableUpTo) {
-        holes.add(new CorruptRange.LostFrames(
+    private void endsInCorruption(long durableUpTo) {
+        ranges.add(new CorruptRange.LostFrames(
                 position(),
                 Math.max(position(), durableUpTo),
                 scan.lastCrc(),
@@ -151,19 +151,19 @@ public final class CorruptionScanner {
     }
 
     /** Skips corruption in a sealed segment, up to the next valid frame or to the end that the next segment records. */
-    private void passOverDamage(int lastCrc, LogEnd after) throws IOException {
-        if (!passOverRecords() && !passOverFrames()) {
-            passOver(limit, lastCrc, after);
+    private void skipCorruption(int lastCrc, LogEnd after) throws IOException {
+        if (!skipCorruptRecords() && !skipCorruptFrames()) {
+            skip(limit, lastCrc, after);
         }
     }
 
     /** Skips a frame whose header is valid, recording each corrupt record. Its intact records stay readable. */
-    private boolean passOverRecords() throws IOException {
+    private boolean skipCorruptRecords() throws IOException {
         Frame frame = wholeFrame();
         if (frame == null || frame.header().previousCrc() != scan.lastCrc()) {
             return false;
         }
-        int known = holes.size();
+        int known = ranges.size();
         FrameHeader head = frame.header();
         CorruptRange.LostFrames whole = new CorruptRange.LostFrames(
                 frame.offset(),
@@ -181,16 +181,16 @@ public final class CorruptionScanner {
             try {
                 readable.addAll(frame.entries(index, index));
             } catch (BadFrameException e) {
-                holes.add(new CorruptRange.LostRecord(
+                ranges.add(new CorruptRange.LostRecord(
                         whole, at, length, FrameHeader.recordCrc(frame.window(), frame.at(), i), index));
             }
             at += length;
         }
-        if (holes.size() == known) {
+        if (ranges.size() == known) {
             return false; // the problem is not in a record
         }
         LogEnd after = new LogEnd(head.lastIndexAfter(), head.term(), timeOfLast(readable, head));
-        scan.passOver(head, frame.crc(), after, SegmentScanner.configurationsIn(readable));
+        scan.skip(head, frame.crc(), after, SegmentScanner.configurationsIn(readable));
         return true;
     }
 
@@ -210,7 +210,7 @@ public final class CorruptionScanner {
     }
 
     /** Skips to the next valid frame, whose header says where the log ended after the corrupt frames. */
-    private boolean passOverFrames() throws IOException {
+    private boolean skipCorruptFrames() throws IOException {
         finder.moveTo(position() + FrameHeader.ALIGNMENT);
         Frame next = finder.find(limit);
         if (next == null) {
@@ -218,16 +218,16 @@ public final class CorruptionScanner {
         }
         FrameHeader head = next.header();
         if (head.type() == FrameType.CUT) { // the entries that it truncated are unknown, so include it in the range
-            passOver(next.end(), next.crc(), head.before());
+            skip(next.end(), next.crc(), head.before());
         } else {
-            passOver(next.offset(), head.previousCrc(), head.before());
+            skip(next.offset(), head.previousCrc(), head.before());
         }
         return true;
     }
 
     /** Skips the last frame if only its header is corrupt. Its entries show where the log ended. */
-    private boolean passOverLastFrame(long durableUpTo, long garbageEnd) throws IOException {
-        long end = Math.min(limit, FrameHeader.align(Math.max(durableUpTo, garbageEnd)));
+    private boolean skipCorruptLastFrame(long durableUpTo, long nonZeroEnd) throws IOException {
+        long end = Math.min(limit, FrameHeader.align(Math.max(durableUpTo, nonZeroEnd)));
         byte[] bytes = new byte[Math.toIntExact(end - position())];
         file.read(ByteBuffer.wrap(bytes), position());
         List<LogEntry> entries = FrameReconstructor.entries(
@@ -237,7 +237,7 @@ public final class CorruptionScanner {
             return false;
         }
         LogEntry last = entries.get(entries.size() - 1);
-        passOver(frameEnd, scan.lastCrc() ^ last.crc(), SegmentScanner.endOf(last)); // nothing chains to it yet
+        skip(frameEnd, scan.lastCrc() ^ last.crc(), SegmentScanner.endOf(last)); // nothing chains to it yet
         return true;
     }
 
@@ -245,33 +245,33 @@ public final class CorruptionScanner {
      * Extends each corrupt range that held later-truncated entries up to the truncation. Those entries are not needed
      * and no member can supply them, so only the surviving entries count as missing.
      */
-    private void leaveOutWhatWasCut(int lastCrc, LogEnd end) throws IOException {
-        List<CorruptRange> found = List.copyOf(holes);
-        holes.clear();
+    private void extendOverTruncatedEntries(int lastCrc, LogEnd end) throws IOException {
+        List<CorruptRange> found = List.copyOf(ranges);
+        ranges.clear();
         long doneUpTo = 0;
-        for (CorruptRange hole : found) {
-            if (hole.offset() >= doneUpTo) {
-                CorruptRange live = hole;
-                CorruptRange more = cutLater(live, found, lastCrc, end);
+        for (CorruptRange range : found) {
+            if (range.offset() >= doneUpTo) {
+                CorruptRange live = range;
+                CorruptRange more = extendToTruncation(live, found, lastCrc, end);
                 while (more != null) {
                     live = more;
-                    more = cutLater(live, found, lastCrc, end);
+                    more = extendToTruncation(live, found, lastCrc, end);
                 }
-                holes.add(live);
+                ranges.add(live);
                 doneUpTo = live instanceof CorruptRange.LostFrames frames ? frames.endOffset() : 0;
             }
         }
     }
 
     /** Extends a range up to the truncation of its last entry; returns null if that entry is still live. */
-    private CorruptRange.@Nullable LostFrames cutLater(
-            CorruptRange hole, List<CorruptRange> all, int lastCrc, LogEnd end) throws IOException {
-        long at = hole.frames().endOffset();
+    private CorruptRange.@Nullable LostFrames extendToTruncation(
+            CorruptRange range, List<CorruptRange> all, int lastCrc, LogEnd end) throws IOException {
+        long at = range.frames().endOffset();
         while (at < position()) {
             CorruptRange.LostFrames other = framesAt(at, all);
             if (other != null) {
-                if (other.after().index() < hole.lastIndex()) {
-                    return hole.frames().upTo(other.endOffset(), other.nextCrc(), other.after());
+                if (other.after().index() < range.lastIndex()) {
+                    return range.frames().upTo(other.endOffset(), other.nextCrc(), other.after());
                 }
                 at = other.endOffset();
                 continue;
@@ -279,27 +279,27 @@ public final class CorruptionScanner {
             finder.moveTo(at);
             Frame frame = Objects.requireNonNull(finder.tryHead(), "the frame was readable earlier");
             FrameHeader head = frame.header();
-            if (head.firstIndex() <= hole.lastIndex()) {
+            if (head.firstIndex() <= range.lastIndex()) {
                 return head.type() == FrameType.CUT
-                        ? hole.frames().upTo(frame.end(), frame.crc(), head.before())
-                        : hole.frames().upTo(frame.offset(), head.previousCrc(), head.before());
+                        ? range.frames().upTo(frame.end(), frame.crc(), head.before())
+                        : range.frames().upTo(frame.offset(), head.previousCrc(), head.before());
             }
             at = frame.end();
         }
-        return end.index() < hole.lastIndex() ? hole.frames().upTo(position(), lastCrc, end) : null;
+        return end.index() < range.lastIndex() ? range.frames().upTo(position(), lastCrc, end) : null;
     }
 
-    private static CorruptRange.@Nullable LostFrames framesAt(long offset, List<CorruptRange> holes) {
-        for (CorruptRange hole : holes) {
-            if (hole instanceof CorruptRange.LostFrames frames && frames.offset() == offset) {
+    private static CorruptRange.@Nullable LostFrames framesAt(long offset, List<CorruptRange> ranges) {
+        for (CorruptRange range : ranges) {
+            if (range instanceof CorruptRange.LostFrames frames && frames.offset() == offset) {
                 return frames;
             }
         }
         return null;
     }
 
-    private void passOver(long endOffset, int nextCrc, LogEnd after) {
-        CorruptRange.LostFrames hole = new CorruptRange.LostFrames(
+    private void skip(long endOffset, int nextCrc, LogEnd after) {
+        CorruptRange.LostFrames range = new CorruptRange.LostFrames(
                 position(),
                 endOffset,
                 scan.lastCrc(),
@@ -307,7 +307,7 @@ public final class CorruptionScanner {
                 scan.index().end(),
                 scan.index().runs().toList(),
                 after);
-        holes.add(hole);
-        scan.passOver(RepairFrameEncoder.standIn(hole, header.firstIndex()), nextCrc, after, List.of());
+        ranges.add(range);
+        scan.skip(RepairFrameEncoder.standIn(range, header.firstIndex()), nextCrc, after, List.of());
     }
 }

@@ -17,16 +17,16 @@ final class FrameReconstructor {
     private FrameReconstructor() {}
 
     /** Returns the entries of a range that is a single frame with only its header corrupt; otherwise an empty list. */
-    static List<LogEntry> in(Disk.File file, long group, CorruptRange.LostFrames hole) throws IOException {
-        long count = hole.after().index() - hole.before().index();
-        if (count < 1 || count > hole.length() / LogEntry.HEADER_BYTES) {
+    static List<LogEntry> in(Disk.File file, long group, CorruptRange.LostFrames range) throws IOException {
+        long count = range.after().index() - range.before().index();
+        if (count < 1 || count > range.length() / LogEntry.HEADER_BYTES) {
             return List.of();
         }
-        byte[] bytes = new byte[hole.length()];
-        file.read(ByteBuffer.wrap(bytes), hole.offset());
-        List<LogEntry> entries = entries(bytes, group, hole.before().index() + 1, (int) count);
+        byte[] bytes = new byte[range.length()];
+        file.read(ByteBuffer.wrap(bytes), range.offset());
+        List<LogEntry> entries = entries(bytes, group, range.before().index() + 1, (int) count);
         boolean isAll =
-                !entries.isEmpty() && entries.get(0).term() == hole.after().term() && length(entries) == bytes.length;
+                !entries.isEmpty() && entries.get(0).term() == range.after().term() && length(entries) == bytes.length;
         return isAll ? entries : List.of();
     }
 

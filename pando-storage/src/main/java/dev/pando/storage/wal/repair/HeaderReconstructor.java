@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param offset the first frame's offset, which was the length of the segment header
  */
 record HeaderReconstructor(SegmentKey key, FrameHeader first, int offset) {
-    private static final int MOST_HEADER_BYTES = 1 << 20;
+    private static final int MAX_HEADER_BYTES = 1 << 20;
 
     /**
      * Finds the first frame. Returns null if it is corrupt too, or if it is the only frame and no candidate salt fits.
@@ -31,7 +31,7 @@ record HeaderReconstructor(SegmentKey key, FrameHeader first, int offset) {
     static @Nullable HeaderReconstructor in(Disk.File file, long group, long... salts) throws IOException {
         long size = file.size();
         for (int at = SegmentHeader.BLOCK_BYTES;
-                at < Math.min(size, MOST_HEADER_BYTES);
+                at < Math.min(size, MAX_HEADER_BYTES);
                 at += SegmentHeader.BLOCK_BYTES) {
             for (long salt : salts) {
                 SegmentKey known = new SegmentKey(group, salt);

@@ -39,8 +39,8 @@ record LostSegmentRebuilder(Disk disk, Path directory, long group, LogOptions op
         if (!segment.write(disk, directory, options, lost.end(), lost.lastCrc())) {
             long end = segment.length();
             log.part(at + 1)
-                    .remains()
-                    .goingOnFrom(new SegmentHeader.Predecessor(lost.sequence(), end, lost.lastCrc()))
+                    .salvaged()
+                    .withPredecessor(new SegmentHeader.Predecessor(lost.sequence(), end, lost.lastCrc()))
                     .writeHeader(disk);
             if (!segment.write(disk, directory, options, end, lost.lastCrc())) {
                 throw new IllegalStateException(

@@ -59,7 +59,7 @@ public final class OfflineLogRepair implements LogRepair {
     private long term;
 
     /** The first index to request for the current range. Stepping back can move it before the range. */
-    private long askedFrom = Long.MAX_VALUE;
+    private long requestFrom = Long.MAX_VALUE;
 
     private int stepBack = FIRST_STEP_BACK;
 
@@ -67,7 +67,7 @@ public final class OfflineLogRepair implements LogRepair {
     private boolean isWidened;
 
     /** Whether other members have compacted the entries that this member's snapshot covers. */
-    private boolean isCoveredGone;
+    private boolean isCoveredCompacted;
 
     private long progress;
 
@@ -99,9 +99,9 @@ public final class OfflineLogRepair implements LogRepair {
             CorruptionMap examined = examined(vote.log());
             for (CorruptionMap.Part part :
                     examined.parts()) { // entries acknowledged in a later term must not be replaced
-                vote.checkKnows(part.result().index().end().term(), part.result().voteVersion());
+                vote.checkNotBehindLog(part.result().index().end().term(), part.result().voteVersion());
             }
-            vote.checkKnows(examined.snapshot().term(), 0);
+            vote.checkNotBehindLog(examined.snapshot().term(), 0);
             term = vote.state().term();
             return examined;
         } catch (LostVoteException e) {
@@ -123,14 +123,14 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    private void examineAnew() throws IOException {
+    private void rescan() throws IOException {
         progress++;
         log = examined();
         restart();
     }
 
     private void restart() {
-        askedFrom = Long.MAX_VALUE;
+        requestFrom = Long.MAX_VALUE;
         stepBack = FIRST_STEP_BACK;
         isWidened = false;
     }
@@ -143,16 +143,16 @@ public final class OfflineLogRepair implements LogRepair {
                 log.restore(options.notices());
                 return null;
             }
-            CorruptRange hole = damaged.hole();
-            boolean isMended = (hole instanceof CorruptRange.LostFrames frames && mendAlone(damaged.at(), frames))
-                    || (hole.lastIndex() <= log.snapshot().index() && beginAfterSnapshot());
-            if (!isMended) {
+            CorruptRange range = damaged.range();
+            boolean isRepaired = (range instanceof CorruptRange.LostFrames frames && repairLocally(damaged.at(), frames))
+                    || (range.lastIndex() <= log.snapshot().index() && beginAfterSnapshot());
+            if (!isRepaired) {
                 return new Missing(
-                        firstAsked(hole),
-                        isForLeader(hole) ? UNKNOWN : hole.lastIndex(),
-                        hole.firstIndex(),
+                        firstRequested(range),
+                        isForLeader(range) ? UNKNOWN : range.lastIndex(),
+                        range.firstIndex(),
                         log.endIndex(),
-                        log.bytesFrom(damaged.at(), hole.frames().offset()));
+                        log.bytesFrom(damaged.at(), range.frames().offset()));
             }
         }
     }
@@ -160,14 +160,14 @@ public final class OfflineLogRepair implements LogRepair {
     /**
      * Returns whether only a leader's log can fill a range: its contents are unknown, or no member has them any more.
      */
-    private boolean isForLeader(CorruptRange hole) {
-        return hole.lastIndex() == UNKNOWN
-                || (isCoveredGone && hole.lastIndex() <= log.snapshot().index());
+    private boolean isForLeader(CorruptRange range) {
+        return range.lastIndex() == UNKNOWN
+                || (isCoveredCompacted && range.lastIndex() <= log.snapshot().index());
     }
 
     /** Returns whether other members have only the part of a range that follows the snapshot. */
-    private boolean isHalfGone(CorruptRange hole) {
-        return isCoveredGone && hole.isAcross(log.snapshot().index());
+    private boolean isPartlyCompacted(CorruptRange range) {
+        return isCoveredCompacted && range.isAcross(log.snapshot().index());
     }
 
     /**
@@ -175,18 +175,18 @@ public final class OfflineLogRepair implements LogRepair {
      * were truncated and replaced. A request to a leader also includes the last intact entry, to check that the logs
      * match.
      */
-    private long firstAsked(CorruptRange hole) {
-        if (isHalfGone(hole)) {
+    private long firstRequested(CorruptRange range) {
+        if (isPartlyCompacted(range)) {
             return log.snapshot().index() + 1;
         }
-        long first = isForLeader(hole)
-                ? Math.max(log.base().index() + 1, hole.firstIndex() - 1)
-                : Math.min(hole.firstIndex(), hole.lastIndex());
-        return Math.min(askedFrom, first);
+        long first = isForLeader(range)
+                ? Math.max(log.base().index() + 1, range.firstIndex() - 1)
+                : Math.min(range.firstIndex(), range.lastIndex());
+        return Math.min(requestFrom, first);
     }
 
     private CorruptionMap.@Nullable Damaged current() {
-        CorruptionMap.Damaged damaged = log.next(isCoveredGone);
+        CorruptionMap.Damaged damaged = log.next(isCoveredCompacted);
         CorruptionMap.Damaged wider = damaged == null || !isWidened ? null : log.widened(damaged);
         return wider == null ? damaged : wider;
     }
@@ -198,24 +198,24 @@ public final class OfflineLogRepair implements LogRepair {
     @Override
     public boolean put(long termBefore, List<LogEntry> entries) throws IOException {
         CorruptionMap.Damaged damaged = damaged();
-        CorruptRange hole = damaged.hole();
-        long from = firstAsked(hole);
+        CorruptRange range = damaged.range();
+        long from = firstRequested(range);
         boolean isComplete = !entries.isEmpty()
                 && entries.get(0).index() == from
-                && entries.get(entries.size() - 1).index() == hole.lastIndex()
-                && entries.size() == hole.lastIndex() + 1 - from;
+                && entries.get(entries.size() - 1).index() == range.lastIndex()
+                && entries.size() == range.lastIndex() + 1 - from;
         return isComplete && (put(damaged, new OtherLog(from, termBefore, entries)) || widen(damaged));
     }
 
     private boolean put(CorruptionMap.Damaged damaged, OtherLog other) throws IOException {
-        CorruptRange hole = damaged.hole();
-        if (hole instanceof CorruptRange.LostRecord record) {
+        CorruptRange range = damaged.range();
+        if (range instanceof CorruptRange.LostRecord record) {
             return putRecord(
                     damaged.at(), record, other.entries().get(other.entries().size() - 1));
         }
-        return isHalfGone(hole)
-                ? putAfterSnapshot(damaged.at(), hole, other)
-                : putFrames(damaged.at(), (CorruptRange.LostFrames) hole, other);
+        return isPartlyCompacted(range)
+                ? putAfterSnapshot(damaged.at(), range, other)
+                : putFrames(damaged.at(), (CorruptRange.LostFrames) range, other);
     }
 
     /**
@@ -223,7 +223,7 @@ public final class OfflineLogRepair implements LogRepair {
      * were truncated by a later frame that is also corrupt. Returns false if there is nothing more to try.
      */
     private boolean widen(CorruptionMap.Damaged damaged) {
-        boolean isWider = !isWidened && askedFrom == Long.MAX_VALUE && log.widened(damaged) != null;
+        boolean isWider = !isWidened && requestFrom == Long.MAX_VALUE && log.widened(damaged) != null;
         if (isWider || isWidened) {
             restart();
         }
@@ -232,50 +232,50 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /** Rewrites the segment without the entries that the snapshot covers. */
-    private boolean putAfterSnapshot(int at, CorruptRange hole, OtherLog other) throws IOException {
+    private boolean putAfterSnapshot(int at, CorruptRange range, OtherLog other) throws IOException {
         boolean isSameLog = other.termBefore() == log.snapshot().term()
-                && other.termAt(hole.lastIndex()) == hole.frames().after().term();
+                && other.termAt(range.lastIndex()) == range.frames().after().term();
         if (!isSameLog) {
             return false;
         }
-        makeRoom();
+        deleteUnfinishedFiles();
         if (!new CorruptPrefixDropper(disk, directory, group, options, log).dropBut(at, other.entries())) {
             return false;
         }
-        examineAnew();
+        rescan();
         return true;
     }
 
-    private boolean putRecord(int at, CorruptRange.LostRecord hole, LogEntry entry) throws IOException {
-        if (entry.crc() != hole.crc() || entry.length() != hole.length()) {
+    private boolean putRecord(int at, CorruptRange.LostRecord range, LogEntry entry) throws IOException {
+        if (entry.crc() != range.crc() || entry.length() != range.length()) {
             return false;
         }
-        write(at, hole, entry.record());
+        write(at, range, entry.record());
         return true;
     }
 
-    private boolean putFrames(int at, CorruptRange.LostFrames hole, OtherLog other) throws IOException {
-        if (other.termAt(hole.lastIndex()) != hole.after().term()) {
+    private boolean putFrames(int at, CorruptRange.LostFrames range, OtherLog other) throws IOException {
+        if (other.termAt(range.lastIndex()) != range.after().term()) {
             return false;
         }
         // Do not search back past the committed base, where the logs match: other members may have compacted earlier
         // entries.
-        long committed = Math.min(log.base().index(), hole.before().index());
-        boolean isAllLost = log.isAllLost(at, hole);
+        long committed = Math.min(log.base().index(), range.before().index());
+        boolean isAllLost = log.isAllLost(at, range);
         long lowest = isAllLost ? committed : Math.max(log.part(at).firstIndex() - 1, committed);
-        LogEnd common = lastCommon(at, hole, other, lowest);
+        LogEnd common = lastCommon(at, range, other, lowest);
         if (common == null) { // the corrupt frames also truncated and replaced earlier entries
             return stepBack(lowest + 1, other.firstIndex());
         }
         List<LogEntry> entries = other.after(common.index());
-        return isAllLost ? putSegments(at, common, entries) : mend(at, hole, common, entries);
+        return isAllLost ? putSegments(at, common, entries) : rewriteFrames(at, range, common, entries);
     }
 
     /** Rebuilds a completely lost segment, which also replaces any lost segments just before it. */
     private boolean putSegments(int at, LogEnd before, List<LogEntry> entries) throws IOException {
-        makeRoom();
+        deleteUnfinishedFiles();
         new LostSegmentRebuilder(disk, directory, group, options, log).put(at, before, entries);
-        examineAnew();
+        rescan();
         return true;
     }
 
@@ -285,7 +285,7 @@ public final class OfflineLogRepair implements LogRepair {
         if (earlier >= first) {
             return false;
         }
-        askedFrom = earlier;
+        requestFrom = earlier;
         stepBack *= 2;
         return true;
     }
@@ -302,7 +302,7 @@ public final class OfflineLogRepair implements LogRepair {
 
     @Override
     public boolean replaceInPart(long firstIndex, long termBefore, List<LogEntry> entries) throws IOException {
-        if (damaged().hole().lastIndex() != UNKNOWN) {
+        if (damaged().range().lastIndex() != UNKNOWN) {
             throw new IllegalStateException("A partial replacement is not allowed here: the entries after the corrupt range would be"
                     + " lost.");
         }
@@ -312,24 +312,24 @@ public final class OfflineLogRepair implements LogRepair {
     private boolean replace(long firstIndex, long termBefore, List<LogEntry> entries, boolean isPart)
             throws IOException {
         CorruptionMap.Damaged damaged = damaged();
-        if (firstIndex > firstAsked(damaged.hole())) {
+        if (firstIndex > firstRequested(damaged.range())) {
             return false;
         }
         OtherLog other = new OtherLog(firstIndex, termBefore, entries);
         LogEnd base = log.base();
-        LogEnd common = lastCommon(damaged.at(), damaged.hole().frames(), other, base.index());
+        LogEnd common = lastCommon(damaged.at(), damaged.range().frames(), other, base.index());
         if (common == null) {
             return stepBack(base.index() + 1, firstIndex);
         }
         if (isPart) { // Record a segment after the next one. It does not exist,
             // so the end of the log still counts as lost.
-            remember(new LogPosition(log.newest().header().sequence() + 2, 0));
+            recordDurable(new LogPosition(log.newest().header().sequence() + 2, 0));
         }
-        SegmentHeader.Predecessor written = goOnInNewSegment(damaged, common, other.after(common.index()));
+        SegmentHeader.Predecessor written = continueInNewSegment(damaged, common, other.after(common.index()));
         if (!isPart) {
-            remember(new LogPosition(written.sequence(), written.end()));
+            recordDurable(new LogPosition(written.sequence(), written.end()));
         }
-        examineAnew();
+        rescan();
         return true;
     }
 
@@ -338,7 +338,7 @@ public final class OfflineLogRepair implements LogRepair {
      * must precede a partial repair, after which the rest could look like a torn write. Not needed if the vote file is
      * lost: all invalid data in the newest segment then counts as corruption.
      */
-    private void remember(LogPosition durable) throws IOException {
+    private void recordDurable(LogPosition durable) throws IOException {
         if (term != UNKNOWN) {
             try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
                 vote.renew(durable);
@@ -349,19 +349,19 @@ public final class OfflineLogRepair implements LogRepair {
     /**
      * Truncates the log after {@code end} by writing a new segment that continues from there with the given entries.
      */
-    private SegmentHeader.Predecessor goOnInNewSegment(
+    private SegmentHeader.Predecessor continueInNewSegment(
             CorruptionMap.Damaged damaged, LogEnd end, List<LogEntry> entries) throws IOException {
         CorruptionMap.Part part = log.part(damaged.at());
-        CorruptRange.LostFrames hole = damaged.hole().frames();
+        CorruptRange.LostFrames range = damaged.range().frames();
         raiseTerm(
                 entries.isEmpty() ? end.term() : entries.get(entries.size() - 1).term());
-        makeRoom();
+        deleteUnfinishedFiles();
         SegmentHeader header = new SegmentHeader(
                 new SegmentKey(group, options.random().nextLong()),
                 log.newest().header().sequence() + 1,
                 0,
                 end,
-                predecessor(damaged.at(), hole, end),
+                predecessor(damaged.at(), range, end),
                 Math.max(log.base().index(), Math.min(part.header().commitIndex(), end.index())),
                 log.configurationAt(end.index()));
         SegmentHeader.Predecessor written = new RepairSegmentWriter(header, entries).write(disk, directory, options);
@@ -370,12 +370,12 @@ public final class OfflineLogRepair implements LogRepair {
                         "{}: replaced the corrupt data at offset {} and everything after it with"
                                 + " another member's log, starting at entry {}.",
                         part.path(),
-                        hole.offset(),
+                        range.offset(),
                         end.index() + 1);
         return written;
     }
 
-    private void makeRoom() throws IOException {
+    private void deleteUnfinishedFiles() throws IOException {
         disk.createDirectories(directory);
         for (String name : disk.list(directory)) {
             if (SegmentNames.isUnfinished(name)) {
@@ -394,7 +394,7 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /** Returns the newest segment with an entry up to the given one; none if the log starts after it. */
-    private SegmentHeader.Predecessor predecessor(int damagedAt, CorruptRange.LostFrames hole, LogEnd end) {
+    private SegmentHeader.Predecessor predecessor(int damagedAt, CorruptRange.LostFrames range, LogEnd end) {
         int at = Math.min(damagedAt, log.partOf(end.index()));
         CorruptionMap.Part part = log.part(at);
         if (end.index() == log.base().index()) {
@@ -402,7 +402,7 @@ public final class OfflineLogRepair implements LogRepair {
         }
         SealedSegment sealed = part.sealed();
         return at == damagedAt || sealed == null
-                ? new SegmentHeader.Predecessor(part.header().sequence(), hole.offset(), hole.previousCrc())
+                ? new SegmentHeader.Predecessor(part.header().sequence(), range.offset(), range.previousCrc())
                 : sealed.asPredecessor();
     }
 
@@ -469,13 +469,13 @@ public final class OfflineLogRepair implements LogRepair {
      *
      * @param lowest the lowest index to consider
      */
-    private @Nullable LogEnd lastCommon(int at, CorruptRange.LostFrames hole, OtherLog other, long lowest)
+    private @Nullable LogEnd lastCommon(int at, CorruptRange.LostFrames range, OtherLog other, long lowest)
             throws IOException {
         long first = Math.max(other.firstIndex() - 1, lowest);
-        for (long index = Math.min(Math.max(hole.before().index(), lowest), other.lastIndex());
+        for (long index = Math.min(Math.max(range.before().index(), lowest), other.lastIndex());
                 index >= first;
                 index--) {
-            LogEnd common = other.termAt(index) == termBefore(at, hole, index) ? endAt(hole, index) : null;
+            LogEnd common = other.termAt(index) == termBefore(at, range, index) ? endAt(range, index) : null;
             if (common != null) {
                 return common;
             }
@@ -484,7 +484,7 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /** Returns the term that an entry had before the corrupt range was written. */
-    private long termBefore(int at, CorruptRange.LostFrames hole, long index) {
+    private long termBefore(int at, CorruptRange.LostFrames range, long index) {
         if (index == log.base().index()) {
             return log.base().term();
         }
@@ -492,7 +492,7 @@ public final class OfflineLogRepair implements LogRepair {
             return log.termAt(index);
         }
         long found = 0;
-        for (TermRun run : hole.termsBefore()) {
+        for (TermRun run : range.termsBefore()) {
             if (run.firstIndex() <= index) {
                 found = run.term();
             }
@@ -501,8 +501,8 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /** Returns the end that the log would have if truncated after an entry; null if that entry is unreadable. */
-    private @Nullable LogEnd endAt(CorruptRange.LostFrames hole, long index) throws IOException {
-        for (LogEnd known : List.of(log.base(), hole.before())) {
+    private @Nullable LogEnd endAt(CorruptRange.LostFrames range, long index) throws IOException {
+        for (LogEnd known : List.of(log.base(), range.before())) {
             if (known.index() == index) {
                 return known;
             }
@@ -512,50 +512,50 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /** Repairs a range without other members, which works if only a truncation or a single frame header was lost. */
-    private boolean mendAlone(int at, CorruptRange.LostFrames hole) throws IOException {
-        LogEnd after = hole.after();
-        if (after.index() <= hole.before().index() && termBefore(at, hole, after.index()) == after.term()) {
-            return mend(at, hole, after, List.of());
+    private boolean repairLocally(int at, CorruptRange.LostFrames range) throws IOException {
+        LogEnd after = range.after();
+        if (after.index() <= range.before().index() && termBefore(at, range, after.index()) == after.term()) {
+            return rewriteFrames(at, range, after, List.of());
         }
         List<LogEntry> entries;
-        try (SegmentFile file = log.part(at).remains().open(disk)) {
-            entries = FrameReconstructor.in(file, group, hole);
+        try (SegmentFile file = log.part(at).salvaged().open(disk)) {
+            entries = FrameReconstructor.in(file, group, range);
         }
-        return !entries.isEmpty() && mend(at, hole, hole.before(), entries);
+        return !entries.isEmpty() && rewriteFrames(at, range, range.before(), entries);
     }
 
-    private boolean mend(int at, CorruptRange.LostFrames hole, LogEnd before, List<LogEntry> entries)
+    private boolean rewriteFrames(int at, CorruptRange.LostFrames range, LogEnd before, List<LogEntry> entries)
             throws IOException {
         CorruptionMap.Part part = log.part(at);
-        ByteBuffer frames = RepairFrameEncoder.encode(part.header().key(), hole, before, entries);
+        ByteBuffer frames = RepairFrameEncoder.encode(part.header().key(), range, before, entries);
         if (frames == null) {
             return false;
         }
-        IndexFile.empty(disk, SegmentNames.sidecarOf(part.path())); // it would point to replaced frames
-        write(at, hole, frames);
+        IndexFile.empty(disk, SegmentNames.indexFileOf(part.path())); // it would point to replaced frames
+        write(at, range, frames);
         return true;
     }
 
-    private void write(int at, CorruptRange hole, ByteBuffer bytes) throws IOException {
+    private void write(int at, CorruptRange range, ByteBuffer bytes) throws IOException {
         CorruptionMap.Part part = log.part(at);
         if (part.isNewest() && part.usedUpTo() > part.durableUpTo()) {
-            try (SegmentFile file = part.remains().open(disk)) {
-                file.writeAgain(Math.max(part.remains().found().length(), part.durableUpTo()), part.usedUpTo());
+            try (SegmentFile file = part.salvaged().open(disk)) {
+                file.writeAgain(Math.max(part.salvaged().found().length(), part.durableUpTo()), part.usedUpTo());
             }
-            remember(new LogPosition(part.header().sequence(), part.usedUpTo()));
+            recordDurable(new LogPosition(part.header().sequence(), part.usedUpTo()));
             log.isDurable(at, part.usedUpTo());
         }
-        try (SegmentFile file = part.remains().open(disk)) {
-            file.write(bytes, hole.offset());
+        try (SegmentFile file = part.salvaged().open(disk)) {
+            file.write(bytes, range.offset());
             file.sync();
         }
         options.notices()
                 .info(
                         "{}: repaired entries {} to {}, which were corrupt at offset {}.",
                         part.path(),
-                        hole.firstIndex(),
-                        hole.lastIndex(),
-                        hole.offset());
+                        range.firstIndex(),
+                        range.lastIndex(),
+                        range.offset());
         log.examineAgain(at);
         progress++;
         restart();
@@ -567,7 +567,7 @@ public final class OfflineLogRepair implements LogRepair {
     public boolean isGone(long index) {
         boolean isCovered = index <= log.snapshot().index();
         if (isCovered) {
-            isCoveredGone = true;
+            isCoveredCompacted = true;
             restart();
         }
         return isCovered;
@@ -575,11 +575,11 @@ public final class OfflineLogRepair implements LogRepair {
 
     /** Discards corrupt entries once the snapshot covers all of them. Returns false if they cannot be discarded. */
     private boolean beginAfterSnapshot() throws IOException {
-        makeRoom();
+        deleteUnfinishedFiles();
         if (!new CorruptPrefixDropper(disk, directory, group, options, log).drop()) {
             return false;
         }
-        examineAnew();
+        rescan();
         return true;
     }
 
@@ -599,7 +599,7 @@ public final class OfflineLogRepair implements LogRepair {
         raiseTerm(point.term());
         Objects.requireNonNull(snapshots, "no snapshot was received").install(point);
         close();
-        examineAnew();
+        rescan();
     }
 
     @Override

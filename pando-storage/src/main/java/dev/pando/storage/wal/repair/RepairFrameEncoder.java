@@ -20,7 +20,7 @@ final class RepairFrameEncoder {
     private static final int MAX_EMPTY_BYTES = 16 << 20;
 
     private final SegmentKey key;
-    private final CorruptRange.LostFrames hole;
+    private final CorruptRange.LostFrames range;
     private final ByteBuffer out;
 
     /** The checksum that the next frame chains to. */
@@ -29,11 +29,11 @@ final class RepairFrameEncoder {
     /** The end of the log before the next frame. */
     private LogEnd end;
 
-    private RepairFrameEncoder(SegmentKey key, CorruptRange.LostFrames hole, LogEnd before) {
+    private RepairFrameEncoder(SegmentKey key, CorruptRange.LostFrames range, LogEnd before) {
         this.key = key;
-        this.hole = hole;
-        this.out = ByteBuffer.allocate(hole.length());
-        this.previousCrc = hole.previousCrc();
+        this.range = range;
+        this.out = ByteBuffer.allocate(range.length());
+        this.previousCrc = range.previousCrc();
         this.end = before;
     }
 
@@ -45,8 +45,8 @@ final class RepairFrameEncoder {
      * @return null if the entries do not fit, which proves that they are not the original ones
      */
     static @Nullable ByteBuffer encode(
-            SegmentKey key, CorruptRange.LostFrames hole, LogEnd before, List<LogEntry> entries) {
-        RepairFrameEncoder frames = new RepairFrameEncoder(key, hole, before);
+            SegmentKey key, CorruptRange.LostFrames range, LogEnd before, List<LogEntry> entries) {
+        RepairFrameEncoder frames = new RepairFrameEncoder(key, range, before);
         for (List<LogEntry> together : split(entries)) {
             if (lengthOf(together) > frames.out.remaining()) {
                 return null;
@@ -66,15 +66,15 @@ final class RepairFrameEncoder {
      *
      * @param firstIndex the segment's first index
      */
-    static FrameHeader standIn(CorruptRange.LostFrames hole, long firstIndex) {
-        long first = Math.max(firstIndex, Math.min(hole.firstIndex(), hole.lastIndex()));
+    static FrameHeader standIn(CorruptRange.LostFrames range, long firstIndex) {
+        long first = Math.max(firstIndex, Math.min(range.firstIndex(), range.lastIndex()));
         return new FrameHeader(
                 FrameType.MENDED,
-                hole.length(),
-                (int) Math.max(0, hole.lastIndex() + 1 - first),
-                hole.previousCrc(),
+                range.length(),
+                (int) Math.max(0, range.lastIndex() + 1 - first),
+                range.previousCrc(),
                 first,
-                hole.after().term(),
+                range.after().term(),
                 0,
                 0,
                 0,
@@ -110,7 +110,7 @@ final class RepairFrameEncoder {
 
     private static boolean fits(List<LogEntry> frame, LogEntry entry) {
         return entry.term() == frame.get(0).term()
-                && lengthOf(frame) + FrameHeader.DIRECTORY_ENTRY_BYTES + entry.length() <= FrameHeader.MAX_MENDED_BYTES;
+                && lengthOf(frame) + FrameHeader.DIRECTORY_ENTRY_BYTES + entry.length() <= FrameHeader.MAX_REPAIR_FRAME_BYTES;
     }
 
     private static int lengthOf(List<LogEntry> entries) {
@@ -148,15 +148,15 @@ final class RepairFrameEncoder {
                 entries.isEmpty() ? 0 : entries.get(0).term(),
                 end.term(),
                 end.timeMs(),
-                Integer.toUnsignedLong(hole.nextCrc()),
+                Integer.toUnsignedLong(range.nextCrc()),
                 0,
                 0);
         out.position(at + FrameHeader.BYTES);
         FrameHeader.putDirectory(out, entries);
-        header.encode(out, at, key, hole.offset() + at);
+        header.encode(out, at, key, range.offset() + at);
         entries.forEach(entry -> entry.writeTo(out));
         out.position(at + (int) header.alignedLength());
-        previousCrc = hole.nextCrc();
+        previousCrc = range.nextCrc();
         end = entries.isEmpty() ? end : SegmentScanner.endOf(entries.get(entries.size() - 1));
     }
 }

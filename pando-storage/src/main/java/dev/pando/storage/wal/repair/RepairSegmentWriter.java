@@ -54,7 +54,7 @@ record RepairSegmentWriter(SegmentHeader header, List<LogEntry> entries) {
         SegmentPreallocator.Spare spare = new SegmentPreallocator(disk, directory, options).take(bytes);
         ByteBuffer start = header.withBytes(spare.bytes()).encode();
         int crc = SegmentHeader.crcIn(start);
-        CorruptRange.LostFrames room = new CorruptRange.LostFrames(
+        CorruptRange.LostFrames range = new CorruptRange.LostFrames(
                 start.capacity(),
                 end,
                 crc,
@@ -62,7 +62,7 @@ record RepairSegmentWriter(SegmentHeader header, List<LogEntry> entries) {
                 header.before(),
                 List.of(),
                 header.before());
-        ByteBuffer frames = RepairFrameEncoder.encode(header.key(), room, header.before(), entries);
+        ByteBuffer frames = RepairFrameEncoder.encode(header.key(), range, header.before(), entries);
         if (frames == null) {
             disk.delete(spare.path());
             return false;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
     enum State {
         /** The header on disk is valid. The rest of the file may be truncated. */
-        SOUND,
+        INTACT,
         /** The header must be rewritten. */
         WITHOUT_HEADER,
         /** The file is missing or unusable. Whatever is left is kept until a complete segment replaces it. */
@@ -35,8 +35,8 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
         return found.header();
     }
 
-    boolean isHeaderSound() {
-        return state == State.SOUND;
+    boolean isHeaderIntact() {
+        return state == State.INTACT;
     }
 
     /** Opens the file with its original size. */
@@ -60,7 +60,7 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
     }
 
     /** Returns a copy with another predecessor. */
-    SalvagedSegment goingOnFrom(SegmentHeader.Predecessor predecessor) {
+    SalvagedSegment withPredecessor(SegmentHeader.Predecessor predecessor) {
         SegmentHeader header = header();
         return withHeader(new SegmentHeader(
                 header.key(),
@@ -76,12 +76,12 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
      * Restores the size, unreadable blocks and header of a segment that has no missing entries.
      *
      * @param configuration the latest configuration before the segment
-     * @param madeUp the blocks that were unreadable during the scan
+     * @param unreadableBlocks the blocks that were unreadable during the scan
      */
-    void restore(Disk disk, @Nullable LogEntry configuration, List<Long> madeUp, Notices notices) throws IOException {
+    void restore(Disk disk, @Nullable LogEntry configuration, List<Long> unreadableBlocks, Notices notices) throws IOException {
         try (SegmentFile file = open(disk)) {
             file.lengthen();
-            file.makeGood(madeUp);
+            file.overwriteUnreadable(unreadableBlocks);
         }
         if (state == State.WITHOUT_HEADER) {
             withHeader(header().withConfiguration(configuration)).writeHeader(disk);
@@ -91,7 +91,7 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
 
     void writeHeader(Disk disk) throws IOException {
         try (SegmentFile file = open(disk)) {
-            file.write(header().encodeAnew(found.length(), found.crc()), 0);
+            file.write(header().encodeReplacement(found.length(), found.crc()), 0);
             file.sync();
         }
     }

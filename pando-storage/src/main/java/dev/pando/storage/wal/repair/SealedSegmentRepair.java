@@ -40,7 +40,7 @@ public final class SealedSegmentRepair implements LiveRepair {
     private final Path path;
 
     /** The offset of the most recent repair; -1 before the first. */
-    private long mendedAt = -1;
+    private long repairedAt = -1;
 
     /** The most recently requested range; null before the first. */
     private @Nullable Damaged damaged;
@@ -48,13 +48,13 @@ public final class SealedSegmentRepair implements LiveRepair {
     /**
      * A part of the segment that needs repair.
      *
-     * @param holes one range of lost frames, or adjacent records of one frame
+     * @param ranges one range of lost frames, or adjacent records of one frame
      * @param common the last live entry before the lost frames; null for records
      * @param missing the entries to fetch
      */
     private record Damaged(
             SealedSegment segment,
-            List<CorruptRange> holes,
+            List<CorruptRange> ranges,
             @Nullable LogEnd common,
             Missing missing) {}
 
@@ -70,7 +70,7 @@ public final class SealedSegmentRepair implements LiveRepair {
     @Override
     public @Nullable Missing next() throws IOException {
         try {
-            Damaged next = firstToBeGot();
+            Damaged next = firstToFetch();
             damaged = next;
             return next == null ? null : next.missing();
         } catch (NoSuchFileException e) {
@@ -87,36 +87,36 @@ public final class SealedSegmentRepair implements LiveRepair {
     }
 
     /** Repairs what it can locally, and returns the first range that must be fetched; null if there is none. */
-    private @Nullable Damaged firstToBeGot() throws IOException {
+    private @Nullable Damaged firstToFetch() throws IOException {
         while (true) {
             SegmentChain.Sealed sealed = chain.sealedAt(path);
             if (sealed == null) {
                 return null;
             }
             CorruptionScanner.Result found;
-            List<Long> madeUp;
+            List<Long> unreadableBlocks;
             try (SegmentFile file = SegmentFile.toExamine(disk, path)) {
                 found = examine(file, sealed);
-                madeUp = file.madeUp();
+                unreadableBlocks = file.unreadableBlocks();
             }
-            become(sealed.segment(), found);
+            install(sealed.segment(), found);
             Damaged next = first(sealed.segment(), found);
-            if (next == null && found.holes().isEmpty()) {
+            if (next == null && found.ranges().isEmpty()) {
                 try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
-                    file.makeGood(madeUp);
+                    file.overwriteUnreadable(unreadableBlocks);
                 }
             }
-            if (next == null || !(writeAgain(sealed, next) || mendAlone(next))) {
+            if (next == null || !(writeAgain(sealed, next) || repairLocally(next))) {
                 return next;
             }
         }
     }
 
-    private void become(SealedSegment segment, CorruptionScanner.Result found) throws IOException {
-        sealedSegments.become(segment, found.index(), found.holes().isEmpty());
+    private void install(SealedSegment segment, CorruptionScanner.Result found) throws IOException {
+        sealedSegments.install(segment, found.index(), found.ranges().isEmpty());
         if (!chain.contains(segment)) { // it was just deleted
             sealedSegments.forget(segment);
-            sealedSegments.distrust(segment);
+            sealedSegments.markCorrupt(segment);
         }
     }
 
@@ -130,39 +130,39 @@ public final class SealedSegmentRepair implements LiveRepair {
     /** Rewrites a range from the page cache, which may still hold good data after the disk's copy was corrupted. */
     private boolean writeAgain(SegmentChain.Sealed sealed, Damaged lost) throws IOException {
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
-            List<CorruptRange> alsoInCache = examine(file, sealed).holes();
-            for (CorruptRange hole : lost.holes()) {
+            List<CorruptRange> alsoInCache = examine(file, sealed).ranges();
+            for (CorruptRange range : lost.ranges()) {
                 if (alsoInCache.stream()
-                        .anyMatch(other -> other.offset() < hole.endOffset() && hole.offset() < other.endOffset())) {
+                        .anyMatch(other -> other.offset() < range.endOffset() && range.offset() < other.endOffset())) {
                     return false;
                 }
             }
-            for (CorruptRange hole : lost.holes()) {
-                ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(hole.endOffset() - hole.offset()));
-                file.read(bytes, hole.offset());
-                file.write(bytes.flip(), hole.offset());
+            for (CorruptRange range : lost.ranges()) {
+                ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(range.endOffset() - range.offset()));
+                file.read(bytes, range.offset());
+                file.write(bytes.flip(), range.offset());
             }
             file.sync();
         }
-        mendedAt = lost.holes().get(0).offset();
+        repairedAt = lost.ranges().get(0).offset();
         return true;
     }
 
     /** Returns the first corrupt range that affects live entries; null if there is none. */
     private @Nullable Damaged first(SealedSegment segment, CorruptionScanner.Result found) throws IOException {
         long base = chain.base().index();
-        List<CorruptRange> holes = found.holes().stream()
-                .filter(hole -> Math.max(hole.lastIndex(), hole.firstIndex()) > base)
+        List<CorruptRange> ranges = found.ranges().stream()
+                .filter(range -> Math.max(range.lastIndex(), range.firstIndex()) > base)
                 .toList();
-        if (holes.isEmpty()) {
+        if (ranges.isEmpty()) {
             return null;
         }
-        if (holes.get(0).offset() == mendedAt) {
+        if (ranges.get(0).offset() == repairedAt) {
             throw new CorruptLogException(
-                    path, mendedAt, holes.get(0).firstIndex(), "the data is corrupt again after being repaired: the disk does not retain writes"
+                    path, repairedAt, ranges.get(0).firstIndex(), "the data is corrupt again after being repaired: the disk does not retain writes"
                             + " at this offset.");
         }
-        if (holes.get(0) instanceof CorruptRange.LostFrames frames) {
+        if (ranges.get(0) instanceof CorruptRange.LostFrames frames) {
             LogEnd common = lastCommon(segment, found.index(), frames);
             return new Damaged(
                     segment,
@@ -170,7 +170,7 @@ public final class SealedSegmentRepair implements LiveRepair {
                     common,
                     new Missing(common.index() + 1, frames.after().index()));
         }
-        List<CorruptRange> records = neighbours(holes);
+        List<CorruptRange> records = neighbours(ranges);
         Missing missing = new Missing(
                 records.get(0).firstIndex(), records.get(records.size() - 1).lastIndex());
         return new Damaged(segment, records, null, missing);
@@ -180,23 +180,23 @@ public final class SealedSegmentRepair implements LiveRepair {
      * Returns the first run of adjacent corrupt records in one frame. Intact records are left out of a request, because
      * other members may have lost exactly those.
      */
-    private static List<CorruptRange> neighbours(List<CorruptRange> holes) {
-        CorruptRange first = holes.get(0);
+    private static List<CorruptRange> neighbours(List<CorruptRange> ranges) {
+        CorruptRange first = ranges.get(0);
         int count = 1;
-        while (count < holes.size()
-                && holes.get(count) instanceof CorruptRange.LostRecord record
+        while (count < ranges.size()
+                && ranges.get(count) instanceof CorruptRange.LostRecord record
                 && record.frames().offset() == first.frames().offset()
                 && record.index() == first.firstIndex() + count) {
             count++;
         }
-        return holes.subList(0, count);
+        return ranges.subList(0, count);
     }
 
     /** Returns the last live entry before lost frames, which may have truncated and replaced earlier entries. */
-    private LogEnd lastCommon(SealedSegment segment, SegmentIndex index, CorruptRange.LostFrames hole)
+    private LogEnd lastCommon(SealedSegment segment, SegmentIndex index, CorruptRange.LostFrames range)
             throws IOException {
-        for (long at = Math.min(hole.before().index(), hole.after().index()); at >= segment.firstIndex(); at--) {
-            LogEnd end = termBefore(hole, at) == terms.termAt(at) ? endAt(segment, index, hole, at) : null;
+        for (long at = Math.min(range.before().index(), range.after().index()); at >= segment.firstIndex(); at--) {
+            LogEnd end = termBefore(range, at) == terms.termAt(at) ? endAt(segment, index, range, at) : null;
             if (end != null) {
                 return end;
             }
@@ -207,9 +207,9 @@ public final class SealedSegmentRepair implements LiveRepair {
     /**
      * Returns the end that the log would have if truncated after an entry before the range; null if it is unreadable.
      */
-    private @Nullable LogEnd endAt(SealedSegment segment, SegmentIndex index, CorruptRange.LostFrames hole, long at)
+    private @Nullable LogEnd endAt(SealedSegment segment, SegmentIndex index, CorruptRange.LostFrames range, long at)
             throws IOException {
-        for (LogEnd known : List.of(hole.before(), hole.after())) {
+        for (LogEnd known : List.of(range.before(), range.after())) {
             if (known.index() == at) {
                 return known;
             }
@@ -223,18 +223,18 @@ public final class SealedSegmentRepair implements LiveRepair {
         }
     }
 
-    private static long termBefore(CorruptRange.LostFrames hole, long index) {
+    private static long termBefore(CorruptRange.LostFrames range, long index) {
         long found = 0;
-        for (TermRun run : hole.termsBefore()) {
+        for (TermRun run : range.termsBefore()) {
             found = run.firstIndex() <= index ? run.term() : found;
         }
         return found;
     }
 
     /** Repairs a range without other members, which works if only a truncation or a single frame header was lost. */
-    private boolean mendAlone(Damaged lost) throws IOException {
+    private boolean repairLocally(Damaged lost) throws IOException {
         LogEnd common = lost.common();
-        if (common == null || !(lost.holes().get(0) instanceof CorruptRange.LostFrames frames)) {
+        if (common == null || !(lost.ranges().get(0) instanceof CorruptRange.LostFrames frames)) {
             return false;
         }
         if (lost.missing().lastIndex() == common.index()) {
@@ -244,19 +244,19 @@ public final class SealedSegmentRepair implements LiveRepair {
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
             entries = FrameReconstructor.in(file, lost.segment().key().group(), frames);
         }
-        return areOfTheLog(entries, lost.missing()) && putFrames(lost.segment(), frames, common, entries);
+        return matchLog(entries, lost.missing()) && putFrames(lost.segment(), frames, common, entries);
     }
 
     @Override
     public boolean hasMended() {
-        return mendedAt >= 0;
+        return repairedAt >= 0;
     }
 
     @Override
     public boolean put(List<LogEntry> entries) throws IOException {
         Damaged lost = Objects.requireNonNull(damaged, "there is nothing left to repair");
         try {
-            return chain.sealedAt(path) == null || (areOfTheLog(entries, lost.missing()) && put(lost, entries));
+            return chain.sealedAt(path) == null || (matchLog(entries, lost.missing()) && put(lost, entries));
         } catch (NoSuchFileException e) {
             checkIsDropped();
             return true;
@@ -265,14 +265,14 @@ public final class SealedSegmentRepair implements LiveRepair {
 
     private boolean put(Damaged lost, List<LogEntry> entries) throws IOException {
         LogEnd common = lost.common();
-        if (common != null && lost.holes().get(0) instanceof CorruptRange.LostFrames frames) {
+        if (common != null && lost.ranges().get(0) instanceof CorruptRange.LostFrames frames) {
             return putFrames(lost.segment(), frames, common, entries);
         }
         return putRecords(lost, entries);
     }
 
     /** Returns whether the entries are exactly the missing ones, with the terms that the log records for them. */
-    private boolean areOfTheLog(List<LogEntry> entries, Missing missing) {
+    private boolean matchLog(List<LogEntry> entries, Missing missing) {
         if (entries.size() != missing.lastIndex() + 1 - missing.firstIndex()) {
             return false;
         }
@@ -287,38 +287,38 @@ public final class SealedSegmentRepair implements LiveRepair {
 
     private boolean putRecords(Damaged lost, List<LogEntry> entries) throws IOException {
         long first = lost.missing().firstIndex();
-        for (CorruptRange hole : lost.holes()) {
-            LogEntry entry = entries.get((int) (hole.firstIndex() - first));
-            boolean isTheOne = hole instanceof CorruptRange.LostRecord record
+        for (CorruptRange range : lost.ranges()) {
+            LogEntry entry = entries.get((int) (range.firstIndex() - first));
+            boolean isOriginal = range instanceof CorruptRange.LostRecord record
                     && entry.crc() == record.crc()
                     && entry.length() == record.length();
-            if (!isTheOne) {
+            if (!isOriginal) {
                 return false;
             }
         }
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
-            for (CorruptRange hole : lost.holes()) {
-                file.write(entries.get((int) (hole.firstIndex() - first)).record(), hole.offset());
+            for (CorruptRange range : lost.ranges()) {
+                file.write(entries.get((int) (range.firstIndex() - first)).record(), range.offset());
             }
             file.sync();
         }
-        mendedAt = lost.holes().get(0).offset();
+        repairedAt = lost.ranges().get(0).offset();
         return true;
     }
 
     private boolean putFrames(
-            SealedSegment segment, CorruptRange.LostFrames hole, LogEnd before, List<LogEntry> entries)
+            SealedSegment segment, CorruptRange.LostFrames range, LogEnd before, List<LogEntry> entries)
             throws IOException {
-        ByteBuffer frames = RepairFrameEncoder.encode(segment.key(), hole, before, entries);
+        ByteBuffer frames = RepairFrameEncoder.encode(segment.key(), range, before, entries);
         if (frames == null) {
             return false;
         }
-        IndexFile.empty(disk, segment.sidecar()); // it would point to replaced frames, even after a crash
+        IndexFile.empty(disk, segment.indexFile()); // it would point to replaced frames, even after a crash
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
-            file.write(frames, hole.offset());
+            file.write(frames, range.offset());
             file.sync();
         }
-        mendedAt = hole.offset();
+        repairedAt = range.offset();
         return true;
     }
 }

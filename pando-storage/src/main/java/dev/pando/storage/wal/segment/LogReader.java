@@ -44,18 +44,18 @@ public final class LogReader {
     /** See {@link dev.pando.storage.LogStore#read}. */
     public List<LogEntry> read(long from, long to, int maxBytes) throws IOException {
         Entries.Builder found = new Entries.Builder();
-        long room = maxBytes;
+        long remainingBytes = maxBytes;
         while (from + found.size() <= to) {
             List<LogEntry> more = readSpan(from + found.size(), to);
             if (more.isEmpty()) {
                 break;
             }
-            if (Entries.bytesOf(more) > room) {
-                found.addAll(more.subList(0, Math.max(sizeWithin(more, room), found.size() == 0 ? 1 : 0)));
+            if (Entries.bytesOf(more) > remainingBytes) {
+                found.addAll(more.subList(0, Math.max(sizeWithin(more, remainingBytes), found.size() == 0 ? 1 : 0)));
                 break;
             }
             found.addAll(more);
-            room -= Entries.bytesOf(more);
+            remainingBytes -= Entries.bytesOf(more);
         }
         return found.build();
     }
@@ -63,10 +63,10 @@ public final class LogReader {
     /** Returns how many leading entries fit into {@code maxBytes}. */
     private static int sizeWithin(List<LogEntry> entries, long maxBytes) {
         int size = 0;
-        long room = maxBytes;
+        long remainingBytes = maxBytes;
         for (EntryRun run : Entries.runsOf(entries)) {
-            size += run.sizeWithin(room);
-            room -= run.bytes();
+            size += run.sizeWithin(remainingBytes);
+            remainingBytes -= run.bytes();
         }
         return size;
     }
@@ -163,9 +163,9 @@ public final class LogReader {
         try {
             SegmentIndex.Span span = open.index().span(from, segment.limitIndex());
             List<LogEntry> found = readFrames(open.file().file(), segment.path(), segment.key(), span, from, to);
-            return open.isWhole() ? found : ofTheLog(found, segment, span);
+            return open.isWhole() ? found : liveEntries(found, segment, span);
         } catch (CorruptLogException e) {
-            sealedSegments.distrust(segment);
+            sealedSegments.markCorrupt(segment);
             throw e;
         } finally {
             open.file().release();
@@ -176,7 +176,7 @@ public final class LogReader {
      * Returns the leading entries that are still live. If a truncation frame is lost, truncated entries still seem
      * present.
      */
-    private List<LogEntry> ofTheLog(List<LogEntry> found, SealedSegment segment, SegmentIndex.Span span)
+    private List<LogEntry> liveEntries(List<LogEntry> found, SealedSegment segment, SegmentIndex.Span span)
             throws CorruptLogException {
         int count = 0;
         for (LogEntry entry : found) {

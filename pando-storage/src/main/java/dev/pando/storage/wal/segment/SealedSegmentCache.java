@@ -67,7 +67,7 @@ public final class SealedSegmentCache implements AutoCloseable {
             SegmentIndex index = IndexFile.read(disk, segment);
             if (index == null) {
                 index = rebuild(file, segment);
-                writeSidecar(disk, segment, index, notices);
+                writeIndexFile(disk, segment, index, notices);
             }
             return new Open(new RefCountedFile(file), index, true);
         } catch (IOException | RuntimeException e) {
@@ -86,8 +86,8 @@ public final class SealedSegmentCache implements AutoCloseable {
     }
 
     /** Deletes a corrupt segment's index file, so that the next start scans the segment and finds the corruption. */
-    public void distrust(SealedSegment segment) throws IOException {
-        disk.delete(segment.sidecar());
+    public void markCorrupt(SealedSegment segment) throws IOException {
+        disk.delete(segment.indexFile());
     }
 
     /**
@@ -96,13 +96,13 @@ public final class SealedSegmentCache implements AutoCloseable {
      * @param isWhole whether the segment is intact; if not, no index file is written, so that the next start can find
      *     the corruption
      */
-    public synchronized void become(SealedSegment segment, SegmentIndex index, boolean isWhole) throws IOException {
+    public synchronized void install(SealedSegment segment, SegmentIndex index, boolean isWhole) throws IOException {
         forget(segment);
         if (closed) {
             return;
         }
         if (isWhole) {
-            writeSidecar(disk, segment, index, notices);
+            writeIndexFile(disk, segment, index, notices);
         }
         RefCountedFile file = new RefCountedFile(SegmentFile.open(disk, segment.path()));
         open.put(segment.sequence(), new Open(file, index, isWhole));
@@ -156,12 +156,12 @@ public final class SealedSegmentCache implements AutoCloseable {
     }
 
     /** Writes an index file. A failure is harmless, because the index is rebuilt when needed. */
-    public static void writeSidecar(Disk disk, SealedSegment segment, SegmentIndex index, Notices notices) {
+    public static void writeIndexFile(Disk disk, SealedSegment segment, SegmentIndex index, Notices notices) {
         try {
             IndexFile.write(disk, segment, index);
         } catch (IOException e) {
             notices.info(
-                    "Could not write the index file {}: {}. It will be rebuilt when needed.", segment.sidecar(), e.toString());
+                    "Could not write the index file {}: {}. It will be rebuilt when needed.", segment.indexFile(), e.toString());
         }
     }
 }

@@ -25,7 +25,7 @@ public final class SegmentChain {
     /**
      * Entries up to here are no longer served, although a segment may still hold them; {@link LogEnd#EMPTY} if none.
      */
-    private LogEnd givenUp = LogEnd.EMPTY;
+    private LogEnd hiddenUpTo = LogEnd.EMPTY;
 
     public SegmentChain(List<SealedSegment> sealed, ActiveSegment active) {
         this.sealed = new ArrayList<>(sealed);
@@ -57,12 +57,12 @@ public final class SegmentChain {
         LogEnd before = sealed.isEmpty()
                 ? active.header().before()
                 : sealed.get(0).header().before();
-        return givenUp.index() > before.index() ? givenUp : before;
+        return hiddenUpTo.index() > before.index() ? hiddenUpTo : before;
     }
 
     /** Stops serving the entries up to and including the given one. */
-    public synchronized void giveUpTo(LogEnd end) {
-        givenUp = end;
+    public synchronized void hideUpTo(LogEnd end) {
+        hiddenUpTo = end;
     }
 
     /** Returns the total size of the segments, each up to its last frame. */
@@ -155,7 +155,7 @@ public final class SegmentChain {
      */
     public synchronized @Nullable SealedSegment sealedAfter(long sequence) {
         return sealed.stream()
-                .filter(segment -> segment.sequence() > sequence && segment.firstIndex() > givenUp.index())
+                .filter(segment -> segment.sequence() > sequence && segment.firstIndex() > hiddenUpTo.index())
                 .findFirst()
                 .orElse(null);
     }

@@ -38,7 +38,7 @@ public final class LogScrubber implements Scrub {
     /** A file being verified. */
     private interface Checked extends AutoCloseable {
         /** Verifies the next chunk and returns its size; 0 at the end. */
-        long readOn() throws IOException;
+        long verifyNext() throws IOException;
 
         @Override
         void close() throws IOException;
@@ -62,7 +62,7 @@ public final class LogScrubber implements Scrub {
             }
             long bytes = 0;
             try {
-                bytes = reading.readOn();
+                bytes = reading.verifyNext();
             } finally {
                 if (bytes == 0) {
                     close();
@@ -124,7 +124,7 @@ public final class LogScrubber implements Scrub {
         }
 
         @Override
-        public long readOn() throws IOException {
+        public long verifyNext() throws IOException {
             try {
                 long from = scan.index().endOffset();
                 check(scan.run(from + PIECE_BYTES));
@@ -165,7 +165,7 @@ public final class LogScrubber implements Scrub {
         }
 
         @Override
-        public long readOn() throws IOException {
+        public long verifyNext() throws IOException {
             long bytes = 0;
             int more = 0;
             while (bytes < PIECE_BYTES && more >= 0 && Objects.equals(snapshots.current(), reader.snapshot())) {

@@ -58,14 +58,14 @@ public final class LogVerifier {
      * @param coveredUpTo the last index that a snapshot covers, up to which entries may be absent; 0 for none
      */
     public static LogVerifier of(Disk disk, Path groupFolder, long group, long coveredUpTo) throws IOException {
-        LogVerifier survey = new LogVerifier(disk, groupFolder, group, coveredUpTo);
-        survey.readVote();
-        for (long sequence : SegmentNames.sequences(disk.list(survey.log))) {
-            survey.segments.put(sequence, SegmentVerifier.of(disk, survey.log, group, sequence));
+        LogVerifier verifier = new LogVerifier(disk, groupFolder, group, coveredUpTo);
+        verifier.readVote();
+        for (long sequence : SegmentNames.sequences(disk.list(verifier.log))) {
+            verifier.segments.put(sequence, SegmentVerifier.of(disk, verifier.log, group, sequence));
         }
-        survey.follow();
-        survey.describe();
-        return survey;
+        verifier.follow();
+        verifier.describe();
+        return verifier;
     }
 
     private void readVote() throws IOException {
@@ -145,7 +145,7 @@ public final class LogVerifier {
 
     private void checkJoin(SegmentVerifier segment, SegmentVerifier next) throws IOException {
         SegmentHeader header = next.header();
-        if (header == null || header.predecessor().sequence() != segment.sequence() || !segment.isLegible()) {
+        if (header == null || header.predecessor().sequence() != segment.sequence() || !segment.isReadable()) {
             return; // already reported
         }
         SegmentHeader.Predecessor known = header.predecessor();
@@ -173,7 +173,7 @@ public final class LogVerifier {
             }
             joins.stream().filter(join -> join.file().equals(segment.path())).forEach(findings::add);
             files.add(new SurveyedFile(segment.path(), segment.bytes(), holds(segment, isLive), findings));
-            surveySidecar(segment);
+            verifyIndexFile(segment);
         }
         for (Finding join : joins) {
             if (files.stream().noneMatch(file -> file.path().equals(join.file()))) {
@@ -186,7 +186,7 @@ public final class LogVerifier {
         if (!isLive) {
             return "unused data";
         }
-        if (!segment.isLegible()) {
+        if (!segment.isReadable()) {
             return "unreadable data";
         }
         long last = Math.min(segment.lastIndex(), limitOf(segment) - 1);
@@ -206,8 +206,8 @@ public final class LogVerifier {
         return limit;
     }
 
-    private void surveySidecar(SegmentVerifier segment) throws IOException {
-        Path path = SegmentNames.sidecarOf(segment.path());
+    private void verifyIndexFile(SegmentVerifier segment) throws IOException {
+        Path path = SegmentNames.indexFileOf(segment.path());
         SegmentHeader header = segment.header();
         if (header == null || !live.contains(segment) || !disk.exists(path)) {
             return; // an index file is derived data, and is rebuilt

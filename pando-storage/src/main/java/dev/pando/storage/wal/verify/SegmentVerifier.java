@@ -35,7 +35,7 @@ public final class SegmentVerifier {
     private final long sequence;
 
     private final List<Problem> problems = new ArrayList<>();
-    private final List<Cut> cuts = new ArrayList<>();
+    private final List<Truncation> truncations = new ArrayList<>();
 
     private long bytes;
     private SegmentHeader.@Nullable Found header;
@@ -72,7 +72,7 @@ public final class SegmentVerifier {
     private record Problem(long frame, long offset, long index, String what) {}
 
     /** A truncation of the log from an index, recorded at a file offset. */
-    private record Cut(long offset, long index) {}
+    private record Truncation(long offset, long index) {}
 
     private SegmentVerifier(Disk disk, Path path, long group, long sequence) {
         this.disk = disk;
@@ -83,13 +83,13 @@ public final class SegmentVerifier {
 
     /** Verifies a whole segment. */
     public static SegmentVerifier of(Disk disk, Path directory, long group, long sequence) throws IOException {
-        SegmentVerifier survey = new SegmentVerifier(disk, SegmentNames.log(directory, sequence), group, sequence);
-        try (Disk.File file = SegmentFile.toRepair(disk, survey.path)) {
-            survey.bytes = file.size();
-            survey.readHeader(file);
-            survey.readFrames(file, survey.bytes);
+        SegmentVerifier verifier = new SegmentVerifier(disk, SegmentNames.log(directory, sequence), group, sequence);
+        try (Disk.File file = SegmentFile.toRepair(disk, verifier.path)) {
+            verifier.bytes = file.size();
+            verifier.readHeader(file);
+            verifier.readFrames(file, verifier.bytes);
         }
-        return survey;
+        return verifier;
     }
 
     private void readHeader(Disk.File file) throws IOException {
@@ -105,7 +105,7 @@ public final class SegmentVerifier {
 
     private @Nullable SegmentKey salvagedKey(Disk.File file) throws IOException {
         for (long salt :
-                new long[] {SegmentHeader.saltIn(file), IndexFile.saltIn(disk, SegmentNames.sidecarOf(path))}) {
+                new long[] {SegmentHeader.saltIn(file), IndexFile.saltIn(disk, SegmentNames.indexFileOf(path))}) {
             SegmentKey candidate = new SegmentKey(group, salt);
             boolean[] fits = {false};
             LenientFrameReader.run(file, candidate, SegmentHeader.BLOCK_BYTES, bytes, new LenientFrameReader.Visitor() {
@@ -133,7 +133,7 @@ public final class SegmentVerifier {
     /** @param limit the file offset at which reading stops */
     private void readFrames(Disk.File file, long limit) throws IOException {
         problems.clear();
-        cuts.clear();
+        truncations.clear();
         firstIndex = header == null ? 0 : header.header().firstIndex();
         lastIndex = Math.max(0, firstIndex - 1);
         lastTerm = header == null ? 0 : header.header().before().term();
@@ -163,13 +163,13 @@ public final class SegmentVerifier {
                 problem(frame.offset(), frame.offset(), 0, "the frame does not chain to the previous frame.");
             }
             if (head.firstIndex() <= lastIndex) { // even if the truncation frame itself is corrupt
-                cuts.add(new Cut(frame.offset(), head.firstIndex()));
+                truncations.add(new Truncation(frame.offset(), head.firstIndex()));
             }
             if (head.count() == 0) {
                 lastTerm = head.termBefore();
             } else {
                 lastTerm = head.term();
-                soundEntries(frame, head.firstIndex(), head.lastIndexAfter(), bad -> illegible(frame, bad));
+                intactEntries(frame, head.firstIndex(), head.lastIndexAfter(), bad -> reportUnreadable(frame, bad));
             }
             isLost = false;
             lastIndex = head.lastIndexAfter();
@@ -185,7 +185,7 @@ public final class SegmentVerifier {
         }
     }
 
-    private void illegible(Frame frame, BadFrameException entry) {
+    private void reportUnreadable(Frame frame, BadFrameException entry) {
         if (!entry.isNewer()) {
             problem(frame.offset(), entry.offset(), entry.index(), entry.what());
         } else if (newer == null) {
@@ -194,7 +194,7 @@ public final class SegmentVerifier {
     }
 
     /** Returns a frame's intact entries in an inclusive index range, and reports the corrupt ones. */
-    private static List<LogEntry> soundEntries(Frame frame, long from, long to, Consumer<BadFrameException> damaged) {
+    private static List<LogEntry> intactEntries(Frame frame, long from, long to, Consumer<BadFrameException> damaged) {
         try {
             return frame.entries(from, to);
         } catch (BadFrameException first) {
@@ -260,7 +260,7 @@ public final class SegmentVerifier {
     /** Returns whether the disk has lost the data at an offset. A crash never causes this. */
     private boolean isLost(long offset) throws IOException {
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
-            return file.isLost(offset, TailScan.garbageEnd(file, offset, bytes));
+            return file.isLost(offset, TailScan.nonZeroEnd(file, offset, bytes));
         }
     }
 
@@ -306,7 +306,7 @@ public final class SegmentVerifier {
         return lastCrc;
     }
 
-    boolean isLegible() {
+    boolean isReadable() {
         return key != null;
     }
 
@@ -380,9 +380,9 @@ public final class SegmentVerifier {
                         @Override
                         public void frame(Frame frame) {
                             long first = Math.max(from, frame.header().firstIndex());
-                            long limit = Math.min(limitIndex, cutAfter(frame.offset()));
+                            long limit = Math.min(limitIndex, truncatedFromAfter(frame.offset()));
                             long last = Math.min(limit - 1, frame.header().lastIndexAfter());
-                            soundEntries(frame, first, last, bad -> onProblem.accept(finding(bad)))
+                            intactEntries(frame, first, last, bad -> onProblem.accept(finding(bad)))
                                     .forEach(onEntry);
                         }
 
@@ -404,10 +404,10 @@ public final class SegmentVerifier {
     }
 
     /** Returns the lowest index from which a later frame truncates the log. */
-    private long cutAfter(long offset) {
+    private long truncatedFromAfter(long offset) {
         long limit = Long.MAX_VALUE;
-        for (Cut cut : cuts) {
-            limit = cut.offset() > offset ? Math.min(limit, cut.index()) : limit;
+        for (Truncation truncation : truncations) {
+            limit = truncation.offset() > offset ? Math.min(limit, truncation.index()) : limit;
         }
         return limit;
     }

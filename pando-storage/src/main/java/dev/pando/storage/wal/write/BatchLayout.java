@@ -22,7 +22,7 @@ final class BatchLayout {
     sealed interface Step {}
 
     /** Truncates the active segment's entries from this index onwards. */
-    record Cut(long fromIndex) implements Step {}
+    record Truncate(long fromIndex) implements Step {}
 
     /**
      * Starts a new segment, which also truncates entries from its first index onwards.
@@ -74,7 +74,7 @@ final class BatchLayout {
      * @param bytes its usable size
      * @param firstIndex its first index
      */
-    record Room(long position, long bytes, long firstIndex) {}
+    record Space(long position, long bytes, long firstIndex) {}
 
     /**
      * Computes the steps.
@@ -83,16 +83,16 @@ final class BatchLayout {
      * @param headerBytes the maximum size of a new segment's header
      * @param reserve whether the reserved space at the end of the active segment may be used
      */
-    static List<Step> of(BatchPlan batch, Room room, int segmentBytes, int headerBytes, boolean reserve) {
-        BatchLayout placement = new BatchLayout(batch, segmentBytes, headerBytes);
-        placement.position = room.position();
-        placement.limit = room.bytes() - (reserve ? 0 : reserveBytes(segmentBytes));
-        placement.place(room);
-        return placement.steps;
+    static List<Step> of(BatchPlan batch, Space space, int segmentBytes, int headerBytes, boolean reserve) {
+        BatchLayout layout = new BatchLayout(batch, segmentBytes, headerBytes);
+        layout.position = space.position();
+        layout.limit = space.bytes() - (reserve ? 0 : reserveBytes(segmentBytes));
+        layout.place(space);
+        return layout.steps;
     }
 
     /** Returns an upper bound on the space that a batch needs in one segment, including the reserve. */
-    static long mostBytesOf(BatchPlan batch, int segmentBytes) {
+    static long maxBytesOf(BatchPlan batch, int segmentBytes) {
         long inFrameOfItsOwn = FrameHeader.headLength(1) + FrameHeader.ALIGNMENT - 1L;
         return BARE_FRAME_BYTES
                 + reserveBytes(segmentBytes)
@@ -121,11 +121,11 @@ final class BatchLayout {
         return Math.min(MAX_RESERVE_BYTES, segmentBytes / RESERVE_SHARE);
     }
 
-    private void place(Room room) {
+    private void place(Space space) {
         if (batch.restart() != null) {
             steps.add(new Restart(newSegment(0)));
-        } else if (batch.cutFrom() > 0) {
-            placeCut(room);
+        } else if (batch.truncateFrom() > 0) {
+            placeTruncation(space);
         }
         for (EntryRun run : Entries.runsOf(batch.entries())) {
             if (run.first().term() != term) {
@@ -141,9 +141,9 @@ final class BatchLayout {
     }
 
     private void placeEntry(long index, int bytes) {
-        if (frameBytes + bytes > FrameHeader.MAX_SHARED_BYTES || !hasRoomFor(bytes)) {
+        if (frameBytes + bytes > FrameHeader.MAX_SHARED_BYTES || !hasSpaceFor(bytes)) {
             endFrame();
-            if (!hasRoomFor(bytes)) {
+            if (!hasSpaceFor(bytes)) {
                 roll(index, bytes);
             }
         }
@@ -151,7 +151,7 @@ final class BatchLayout {
         placed++;
     }
 
-    private boolean hasRoomFor(int bytes) {
+    private boolean hasSpaceFor(int bytes) {
         return position + FrameHeader.align(frameBytes + bytes) <= limit;
     }
 
@@ -164,13 +164,13 @@ final class BatchLayout {
         }
     }
 
-    private void placeCut(Room room) {
-        boolean inActive = batch.cutFrom() >= room.firstIndex();
-        if (inActive && position + BARE_FRAME_BYTES <= room.bytes()) {
-            steps.add(new Cut(batch.cutFrom()));
+    private void placeTruncation(Space space) {
+        boolean inActive = batch.truncateFrom() >= space.firstIndex();
+        if (inActive && position + BARE_FRAME_BYTES <= space.bytes()) {
+            steps.add(new Truncate(batch.truncateFrom()));
             position += BARE_FRAME_BYTES;
         } else {
-            roll(batch.cutFrom(), 0);
+            roll(batch.truncateFrom(), 0);
         }
     }
 

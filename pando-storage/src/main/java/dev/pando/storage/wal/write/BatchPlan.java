@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hardState the term and vote; null if the batch has none
  * @param restart the snapshot that replaces the log; null for none
- * @param cutFrom the index from which the log is truncated; 0 for none
+ * @param truncateFrom the index from which the log is truncated; 0 for none
  * @param entries the consecutive entries to append afterwards
  * @param commitIndex the highest commit index in the batch
  */
 public record BatchPlan(
         @Nullable HardState hardState,
         @Nullable SnapshotPoint restart,
-        long cutFrom,
+        long truncateFrom,
         List<LogEntry> entries,
         long commitIndex) {
 
@@ -42,11 +42,11 @@ public record BatchPlan(
             List<Ready.Persist> batch, LogEnd end, long term, long commitIndex, LongUnaryOperator termAt) {
         Sum sum = new Sum(end, term, commitIndex, termAt);
         batch.forEach(sum::add);
-        return new BatchPlan(sum.hardState, sum.restart, sum.cutFrom, sum.entries.build(), sum.commitIndex);
+        return new BatchPlan(sum.hardState, sum.restart, sum.truncateFrom, sum.entries.build(), sum.commitIndex);
     }
 
     public boolean changesLog() {
-        return restart != null || cutFrom > 0 || !entries.isEmpty();
+        return restart != null || truncateFrom > 0 || !entries.isEmpty();
     }
 
     /**
@@ -65,7 +65,7 @@ public record BatchPlan(
         private long term;
         private @Nullable HardState hardState;
         private @Nullable SnapshotPoint restart;
-        private long cutFrom;
+        private long truncateFrom;
         private long lastIndex;
         private long lastTerm; // 0 after a truncation: unknown here, and checked when the entry was proposed
         private Entries.Builder entries = new Entries.Builder();
@@ -89,7 +89,7 @@ public record BatchPlan(
                 restart(step.restart());
             }
             if (step.truncateFrom() > 0 && step.truncateFrom() <= lastIndex) {
-                cut(step.truncateFrom());
+                truncate(step.truncateFrom());
             }
             append(step.entries());
             commitIndex = Math.max(commitIndex, step.commitIndex());
@@ -110,7 +110,7 @@ public record BatchPlan(
                         + ": the log contains that entry, and the entries after it may have been acknowledged.");
             }
             restart = point;
-            cutFrom = 0;
+            truncateFrom = 0;
             entries = new Entries.Builder();
             lastIndex = point.index();
             lastTerm = point.term();
@@ -128,7 +128,7 @@ public record BatchPlan(
             return found == point.term();
         }
 
-        private void cut(long from) {
+        private void truncate(long from) {
             if (from <= commitIndex) {
                 throw new IllegalArgumentException("Cannot truncate the log from entry " + from
                         + ": the log is committed up to " + commitIndex + ".");
@@ -139,7 +139,7 @@ public record BatchPlan(
             if (kept >= 0) {
                 entries.addAll(before.subList(0, (int) kept));
             } else { // never after a restart, since all later entries are then pending
-                cutFrom = from;
+                truncateFrom = from;
             }
             lastIndex = from - 1;
             lastTerm = 0;
@@ -150,7 +150,7 @@ public record BatchPlan(
             if (restart != null) {
                 return restart.index() + 1;
             }
-            return cutFrom > 0 ? cutFrom : durable.index() + 1;
+            return truncateFrom > 0 ? truncateFrom : durable.index() + 1;
         }
 
         private void append(List<LogEntry> more) {

@@ -59,8 +59,8 @@ public final class BatchWriter {
     private final FrameWriter frames;
     private final WriteCounts counts;
 
-    private final LargeWriteDetector haste;
-    private final SegmentSpace room;
+    private final LargeWriteDetector largeWrites;
+    private final SegmentSpace space;
 
     private final TermIndex runs;
     private final NavigableMap<Long, LogEntry> configurations;
@@ -86,8 +86,8 @@ public final class BatchWriter {
         this.spares = new SegmentPreallocator(disk, directory, options);
         this.frames = new FrameWriter(
                 chain, found.tail().scan().lastCrc(), found.tail().scan().lastBlock());
-        this.haste = new LargeWriteDetector(options.unfilledFrom());
-        this.room = new SegmentSpace(spares);
+        this.largeWrites = new LargeWriteDetector(options.unfilledFrom());
+        this.space = new SegmentSpace(spares);
         this.counts = counts;
         this.runs = found.runs();
         this.reader = new LogReader(disk, chain, sealedSegments, runs);
@@ -109,7 +109,7 @@ public final class BatchWriter {
             this.batch = batch;
             this.steps = steps;
             this.reserved = reserved;
-            this.endAfterCut = batch.cutFrom() > 0 ? endAt(batch.cutFrom() - 1) : end; // unused with a restart
+            this.endAfterCut = batch.truncateFrom() > 0 ? endAt(batch.truncateFrom() - 1) : end; // unused with a restart
         }
 
         /**
@@ -117,18 +117,18 @@ public final class BatchWriter {
          *
          * @param voteVersion the durable version of the vote file
          */
-        public void carryOut(long voteVersion) throws IOException {
+        public void write(long voteVersion) throws IOException {
             commitIndex = batch.commitIndex();
-            if (batch.cutFrom() > 0) {
-                runs.cut(batch.cutFrom());
-                configurations.tailMap(batch.cutFrom(), true).clear();
+            if (batch.truncateFrom() > 0) {
+                runs.truncate(batch.truncateFrom());
+                configurations.tailMap(batch.truncateFrom(), true).clear();
             }
             end = endAfterCut;
             for (BatchLayout.Step step : steps) {
                 if (step instanceof BatchLayout.Restart) {
                     restart(Objects.requireNonNull(batch.restart()), reserved.remove());
-                } else if (step instanceof BatchLayout.Cut cut) {
-                    frames.append(FrameType.CUT, context(cut.fromIndex(), voteVersion));
+                } else if (step instanceof BatchLayout.Truncate truncate) {
+                    frames.append(FrameType.CUT, context(truncate.fromIndex(), voteVersion));
                 } else if (step instanceof BatchLayout.Roll roll) {
                     roll(roll.firstIndex(), reserved.remove());
                 } else if (step instanceof BatchLayout.Append append) {
@@ -146,7 +146,7 @@ public final class BatchWriter {
 
     /** Records that the whole active segment is preallocated. */
     public void beginFilled() {
-        room.isFilled(chain.active().header().segmentBytes());
+        space.isFilled(chain.active().header().segmentBytes());
     }
 
     public LogEnd end() {
@@ -197,7 +197,7 @@ public final class BatchWriter {
      * @throws StorageFullException if the disk is full
      */
     public Prepared prepare(BatchPlan batch) throws IOException {
-        long end = endOfRoomFor(batch);
+        long end = usableEndFor(batch);
         List<BatchLayout.Step> steps = place(batch, end, false);
         try {
             return new Prepared(batch, steps, takeSpares(steps));
@@ -214,22 +214,22 @@ public final class BatchWriter {
     }
 
     /** Returns the offset up to which the batch may use the active segment. */
-    private long endOfRoomFor(BatchPlan batch) throws IOException {
+    private long usableEndFor(BatchPlan batch) throws IOException {
         ActiveSegment active = chain.active();
         long bytes = active.header().segmentBytes();
         if (batch.restart() != null) {
             return bytes; // nothing is written to this segment
         }
-        if (isToBeLeft(batch)) {
+        if (shouldRollEarly(batch)) {
             return frames.position();
         }
-        long wanted = frames.position() + BatchLayout.mostBytesOf(batch, options.segmentBytes());
-        return room.upTo(active.file().file(), bytes, frames.nextBlock(), wanted);
+        long wanted = frames.position() + BatchLayout.maxBytesOf(batch, options.segmentBytes());
+        return space.upTo(active.file().file(), bytes, frames.nextBlock(), wanted);
     }
 
-    private List<BatchLayout.Step> place(BatchPlan batch, long endOfRoom, boolean reserve) {
+    private List<BatchLayout.Step> place(BatchPlan batch, long usableEnd, boolean reserve) {
         SegmentHeader header = chain.active().header();
-        BatchLayout.Room here = new BatchLayout.Room(frames.position(), endOfRoom, header.firstIndex());
+        BatchLayout.Space here = new BatchLayout.Space(frames.position(), usableEnd, header.firstIndex());
         return BatchLayout.of(batch, here, options.segmentBytes(), maxHeaderBytes(batch), reserve);
     }
 
@@ -237,9 +237,9 @@ public final class BatchWriter {
      * Returns whether to leave a sparse active segment early because a preallocated one is ready, in which small fsyncs
      * are faster. The unused part of the sparse segment takes no disk space.
      */
-    private boolean isToBeLeft(BatchPlan batch) {
-        return room.isUnfilled()
-                && batch.cutFrom() == 0
+    private boolean shouldRollEarly(BatchPlan batch) {
+        return space.isUnfilled()
+                && batch.truncateFrom() == 0
                 && end.index() >= chain.active().header().firstIndex()
                 && spares.isFilledOneWanted();
     }
@@ -269,7 +269,7 @@ public final class BatchWriter {
                 taken.add(spares.take(minBytes));
             }
             if (!taken.isEmpty()) {
-                spares.haveSufficed();
+                spares.resetAttempts();
             }
         } catch (StorageFullException e) {
             for (SegmentPreallocator.Spare spare : taken) {
@@ -312,7 +312,7 @@ public final class BatchWriter {
         long before = frames.durableUpTo();
         frames.sync();
         counts.synced();
-        haste.synced(frames.durableUpTo() - before);
+        largeWrites.synced(frames.durableUpTo() - before);
     }
 
     /** Seals the active segment and starts a new one. {@link #end} must be the entry just before its first index. */
@@ -331,7 +331,7 @@ public final class BatchWriter {
 
         ActiveSegment next = open(path, header, encoded.capacity());
         if (header.predecessor().sequence() == former.sequence()) {
-            SealedSegmentCache.writeSidecar(disk, former, old.index(), options.notices());
+            SealedSegmentCache.writeIndexFile(disk, former, old.index(), options.notices());
         }
         List<SealedSegment> dead = chain.roll(former, next);
         moveTo(next, headerCrc, spare);
@@ -341,7 +341,7 @@ public final class BatchWriter {
 
     private void moveTo(ActiveSegment next, int headerCrc, SegmentPreallocator.Spare spare) {
         frames.moveTo(next, headerCrc);
-        room.moveTo(spare);
+        space.moveTo(spare);
     }
 
     private ActiveSegment open(Path path, SegmentHeader header, int length) throws IOException {
@@ -387,7 +387,7 @@ public final class BatchWriter {
         if (covered.isEmpty()) {
             return;
         }
-        begunAfterBase();
+        trimToBase();
         drop(covered);
     }
 
@@ -400,12 +400,12 @@ public final class BatchWriter {
                 && point.index() <= end.index()
                 && runs.termAt(point.index()) == point.term();
         if (isInLog && !snapshots.isDamaged()) {
-            chain.giveUpTo(new LogEnd(point.index(), point.term(), point.timeMs()));
-            begunAfterBase();
+            chain.hideUpTo(new LogEnd(point.index(), point.term(), point.timeMs()));
+            trimToBase();
         }
     }
 
-    private void begunAfterBase() {
+    private void trimToBase() {
         commitIndex = Math.max(commitIndex, Math.min(snapshots.point().index(), end.index()));
         LogEnd base = chain.base();
         runs.beginAfter(base.index(), base.term());
@@ -453,7 +453,7 @@ public final class BatchWriter {
         for (SealedSegment segment : dead) {
             sealedSegments.forget(segment);
             try {
-                disk.delete(segment.sidecar());
+                disk.delete(segment.indexFile());
                 disk.delete(segment.path());
             } catch (IOException e) {
                 options.notices()
@@ -464,9 +464,9 @@ public final class BatchWriter {
 
     private void prepareAhead() throws IOException {
         ActiveSegment active = chain.active();
-        spares.hurry(haste.isGreat());
+        spares.setWritesLarge(largeWrites.areWritesLarge());
         if (frames.position() > active.header().segmentBytes() / PREPARED_AFTER
-                || (room.isUnfilled() && !haste.isGreat())) {
+                || (space.isUnfilled() && !largeWrites.areWritesLarge())) {
             spares.prepareAhead();
         }
     }
@@ -474,11 +474,11 @@ public final class BatchWriter {
     /** Preallocates the reserved space when the log is idle, because the disk may fill up before the next write. */
     public void settle() throws IOException {
         ActiveSegment active = chain.active();
-        if (room.isUnfilled()) {
-            haste.rest();
+        if (space.isUnfilled()) {
+            largeWrites.reset();
             prepareAhead();
             long wanted = frames.position() + BatchLayout.reserveBytes(options.segmentBytes());
-            room.ensure(active.file().file(), active.header().segmentBytes(), frames.nextBlock(), wanted);
+            space.ensure(active.file().file(), active.header().segmentBytes(), frames.nextBlock(), wanted);
         }
     }
 

@@ -143,7 +143,7 @@ final class FrameWriter {
     }
 
     private void putHead(FrameHeader header, List<LogEntry> entries, long offset) throws IOException {
-        makeRoom(header.headLength());
+        ensureCapacity(header.headLength());
         int at = buffer.position();
         buffer.position(at + FrameHeader.BYTES);
         FrameHeader.putDirectory(buffer, entries);
@@ -151,7 +151,7 @@ final class FrameWriter {
     }
 
     private void put(EntryRun run) throws IOException {
-        makeRoom(run.bytes());
+        ensureCapacity(run.bytes());
         int copied = run.writeTo(buffer, 0);
         while (copied < run.bytes()) {
             flush();
@@ -160,12 +160,12 @@ final class FrameWriter {
     }
 
     private void putPadding(int bytes) throws IOException {
-        makeRoom(bytes);
+        ensureCapacity(bytes);
         buffer.put(ZEROS, 0, bytes);
     }
 
     /** Makes space in the buffer: grows it up to its maximum size, then flushes it if that is not enough. */
-    private void makeRoom(int bytes) throws IOException {
+    private void ensureCapacity(int bytes) throws IOException {
         if (bytes <= buffer.remaining()) {
             return;
         }

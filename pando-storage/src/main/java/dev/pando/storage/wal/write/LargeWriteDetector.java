@@ -11,33 +11,33 @@ final class LargeWriteDetector {
      */
     private static final int UNTIL_SHARE = 3;
 
-    private final long muchBytes;
+    private final long thresholdBytes;
     private long bytes;
     private int syncs;
-    private boolean isGreat;
+    private boolean areWritesLarge;
 
-    LargeWriteDetector(long muchBytes) {
-        this.muchBytes = muchBytes;
+    LargeWriteDetector(long thresholdBytes) {
+        this.thresholdBytes = thresholdBytes;
     }
 
     void synced(long written) {
         bytes += written;
         syncs++;
-        if (syncs == WINDOW || bytes >= muchBytes * WINDOW) {
-            isGreat = bytes >= muchBytes * WINDOW / (isGreat ? UNTIL_SHARE : 1);
+        if (syncs == WINDOW || bytes >= thresholdBytes * WINDOW) {
+            areWritesLarge = bytes >= thresholdBytes * WINDOW / (areWritesLarge ? UNTIL_SHARE : 1);
             bytes = 0;
             syncs = 0;
         }
     }
 
     /** Resets the detector when the log is idle. */
-    void rest() {
-        isGreat = false;
+    void reset() {
+        areWritesLarge = false;
         bytes = 0;
         syncs = 0;
     }
 
-    boolean isGreat() {
-        return isGreat;
+    boolean areWritesLarge() {
+        return areWritesLarge;
     }
 }

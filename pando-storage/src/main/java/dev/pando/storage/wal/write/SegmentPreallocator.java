@@ -30,16 +30,16 @@ public final class SegmentPreallocator implements AutoCloseable {
     /**
      * The maximum interval, in attempts, between real allocations while a full disk reports no additional free space.
      */
-    private static final int MOST_SKIPPED = 32;
+    private static final int MAX_SKIPPED_ATTEMPTS = 32;
 
     /**
      * Spares are always filled if the disk has space for fewer segments than this. No other process is expected to use
      * that much before the next check.
      */
-    private static final int PLENTY = 32;
+    private static final int MIN_FREE_SEGMENTS = 32;
 
     /** Spares are also always filled if the disk has less free space than this. */
-    private static final long PLENTY_BYTES = 1 << 30;
+    private static final long MIN_FREE_BYTES = 1 << 30;
 
     /** Block-aligned, so that it is written without a copy. */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PIECE_BYTES + Disk.BLOCK_BYTES)
@@ -64,21 +64,21 @@ public final class SegmentPreallocator implements AutoCloseable {
     private boolean closed; // guarded by this
 
     /** Whether fsyncs are so large that zero-filling costs more than allocating space on each write. */
-    private boolean isInHurry; // guarded by this
+    private boolean areWritesLarge; // guarded by this
 
     /**
      * Whether the last allocation found the disk full. Background preallocation then pauses until an on-demand
      * allocation succeeds, because it would take space that other writers need.
      */
-    private boolean noRoom; // guarded by this
+    private boolean isDiskFull; // guarded by this
 
     /**
      * The free space at that failure, the size that was requested, and the number of attempts since, including skipped
      * ones.
      */
-    private long usableThen; // guarded by this
+    private long usableAtFailure; // guarded by this
 
-    private long refusedBytes; // guarded by this
+    private long failedRequestBytes; // guarded by this
     private int attempts; // guarded by this
 
     private long made; // guarded by this
@@ -109,8 +109,8 @@ public final class SegmentPreallocator implements AutoCloseable {
                 throw failure;
             }
             boolean isOneReady =
-                    !ready.isEmpty() && (isInHurry || ready.getFirst().isFilled());
-            if (preparing || closed || noRoom || isOneReady) {
+                    !ready.isEmpty() && (areWritesLarge || ready.getFirst().isFilled());
+            if (preparing || closed || isDiskFull || isOneReady) {
                 return;
             }
             preparing = true;
@@ -125,18 +125,18 @@ public final class SegmentPreallocator implements AutoCloseable {
     }
 
     /** Sets whether recent fsyncs are large. */
-    synchronized void hurry(boolean isSo) {
-        isInHurry = isSo;
+    synchronized void setWritesLarge(boolean condition) {
+        areWritesLarge = condition;
     }
 
     /** Returns whether a filled spare is ready and recent fsyncs are small. */
     synchronized boolean isFilledOneWanted() {
-        return !isInHurry && !ready.isEmpty() && ready.getFirst().isFilled();
+        return !areWritesLarge && !ready.isEmpty() && ready.getFirst().isFilled();
     }
 
     /** Returns whether free space is so low that sparse segments must be filled before it runs out. */
-    boolean isRoomScarce() {
-        return usableBytes() < Math.max(PLENTY_BYTES, (long) PLENTY * options.segmentBytes());
+    boolean isDiskSpaceLow() {
+        return usableBytes() < Math.max(MIN_FREE_BYTES, (long) MIN_FREE_SEGMENTS * options.segmentBytes());
     }
 
     private void prepare() {
@@ -152,7 +152,7 @@ public final class SegmentPreallocator implements AutoCloseable {
             dropUnfilled();
             spare = make(options.segmentBytes());
         } catch (DiskFullException e) {
-            lacksRoom(options.segmentBytes());
+            recordDiskFull(options.segmentBytes());
             options.notices().warn("Not enough disk space to preallocate the next segment of {}: {}", directory, e.toString());
         } catch (IOException e) {
             failed = e;
@@ -199,24 +199,24 @@ public final class SegmentPreallocator implements AutoCloseable {
                 prepared = ready.removeFirst();
             }
         }
-        if (prepared != null && (prepared.isFilled() || !isRoomScarce())) {
+        if (prepared != null && (prepared.isFilled() || !isDiskSpaceLow())) {
             return prepared;
         }
         try {
             if (prepared != null) {
                 disk.delete(prepared.path()); // it is sparse and may not fit on the disk
             }
-            checkMayHaveRoom(bytes);
+            failFastIfStillFull(bytes);
             Spare spare = makeInPlaceOfSmaller(bytes);
             if (spare == null) {
                 throw new IOException("The log in " + directory + " is closed.");
             }
             synchronized (this) {
-                noRoom = false;
+                isDiskFull = false;
             }
             return spare;
         } catch (DiskFullException e) {
-            lacksRoom(bytes);
+            recordDiskFull(bytes);
             throw new StorageFullException(directory, bytes, e);
         }
     }
@@ -247,7 +247,7 @@ public final class SegmentPreallocator implements AutoCloseable {
     }
 
     /** Records that all segments needed for a batch were allocated. */
-    synchronized void haveSufficed() {
+    synchronized void resetAttempts() {
         attempts = 0;
     }
 
@@ -256,29 +256,29 @@ public final class SegmentPreallocator implements AutoCloseable {
      * space. So an attempt is made only if the disk reports more space than before, or occasionally with back-off,
      * because the reported space may differ from what this process can use.
      */
-    private void checkMayHaveRoom(long bytes) throws DiskFullException {
+    private void failFastIfStillFull(long bytes) throws DiskFullException {
         synchronized (this) {
-            if (!noRoom) {
+            if (!isDiskFull) {
                 return;
             }
         }
         long usable = usableBytes();
         synchronized (this) {
             attempts++;
-            boolean isDue = Integer.bitCount(attempts) == 1 || attempts % MOST_SKIPPED == 0;
-            boolean hasMore = usable - usableThen >= bytes / 2 || bytes < refusedBytes;
+            boolean isDue = Integer.bitCount(attempts) == 1 || attempts % MAX_SKIPPED_ATTEMPTS == 0;
+            boolean hasMore = usable - usableAtFailure >= bytes / 2 || bytes < failedRequestBytes;
             if (!isDue && !(hasMore && usable >= bytes)) {
                 throw new DiskFullException("Only " + usable + " bytes of disk space are left.");
             }
         }
     }
 
-    private void lacksRoom(long bytes) {
+    private void recordDiskFull(long bytes) {
         long usable = usableBytes();
         synchronized (this) {
-            noRoom = true;
-            refusedBytes = bytes;
-            usableThen = usable;
+            isDiskFull = true;
+            failedRequestBytes = bytes;
+            usableAtFailure = usable;
         }
     }
 
@@ -307,9 +307,9 @@ public final class SegmentPreallocator implements AutoCloseable {
         }
     }
 
-    private void awaitWhile(BooleanSupplier isSo) {
+    private void awaitWhile(BooleanSupplier condition) {
         boolean interrupted = false;
-        while (isSo.getAsBoolean()) {
+        while (condition.getAsBoolean()) {
             try {
                 wait();
             } catch (InterruptedException e) {
@@ -334,7 +334,7 @@ public final class SegmentPreallocator implements AutoCloseable {
             disk.delete(spare.path());
             long usable = usableBytes();
             synchronized (this) {
-                usableThen = usable; // the deleted spare's space was already not enough
+                usableAtFailure = usable; // the deleted spare's space was already not enough
             }
         }
     }
@@ -360,11 +360,11 @@ public final class SegmentPreallocator implements AutoCloseable {
 
     private boolean mayStayUnfilled() {
         synchronized (this) {
-            if (!isInHurry) {
+            if (!areWritesLarge) {
                 return false;
             }
         }
-        return !isRoomScarce();
+        return !isDiskSpaceLow();
     }
 
     /** @return false if the log was closed in the meantime */

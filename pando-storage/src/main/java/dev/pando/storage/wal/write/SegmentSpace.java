@@ -47,7 +47,7 @@ final class SegmentSpace {
      * @return the offset up to which the caller may write; below {@code wanted} if the disk is full
      */
     long upTo(Disk.File file, long bytes, long nextBlock, long wanted) throws IOException {
-        if (filledUpTo >= bytes || (isUnfilled && !spares.isRoomScarce())) {
+        if (filledUpTo >= bytes || (isUnfilled && !spares.isDiskSpaceLow())) {
             return bytes;
         }
         return ensure(file, bytes, nextBlock, wanted);

@@ -27,6 +27,6 @@ final class LargeWriteDetectorTest {
         for (int i = 0; i < syncs; i++) {
             haste.synced(bytesEach);
         }
-        return haste.isGreat();
+        return haste.areWritesLarge();
     }
 }
