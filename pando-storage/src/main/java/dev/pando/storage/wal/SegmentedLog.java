@@ -17,7 +17,12 @@ import dev.pando.storage.StorageFullException;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.TermIndex;
 import dev.pando.storage.wal.format.VoteFile;
+import dev.pando.storage.wal.repair.SealedSegmentRepair;
+import dev.pando.storage.wal.segment.SealedSegmentCache;
+import dev.pando.storage.wal.segment.SegmentChain;
+import dev.pando.storage.wal.verify.LogScrubber;
 import dev.pando.storage.wal.write.BatchPlan;
 import dev.pando.storage.wal.write.BatchWriter;
 import dev.pando.storage.wal.write.WriteCounts;
@@ -29,17 +34,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's log in append-only segments under {@code log/}, its term and vote in {@code vote}. See
- * {@code docs/storage-format.md}.
+ * A {@link LogStore} that keeps the log in append-only segments under {@code log/}, and the term and vote in the file
+ * {@code vote}. See {@code docs/reference/storage-format.md}.
  *
- * <p>Fails for good at the first failed write or sync: what is on disk is not known then, and every later call says
- * what happened.
+ * <p>The first failed write or fsync makes the store permanently unusable, because the state of the disk is then
+ * unknown. Later calls throw with the original cause.
  */
 public final class SegmentedLog implements LogStore {
-    /** The number of the format that its files are written in. */
+    /** The format version in which log files are written. */
     public static final int FORMAT = SegmentHeader.FORMAT;
 
+    private final Disk disk;
+    private final Path logDirectory;
     private final VoteFile vote;
+    private final SegmentChain chain;
+    private final SealedSegmentCache sealedSegments;
+    private final TermIndex terms;
     private final BatchWriter writer;
     private final FileSnapshotStore snapshots;
     private final WriteCounts counts;
@@ -52,7 +62,12 @@ public final class SegmentedLog implements LogStore {
     private volatile boolean closed;
 
     private SegmentedLog(LogOpener.Opened opened) throws StorageException {
+        this.disk = opened.disk();
+        this.logDirectory = opened.logDirectory();
         this.vote = opened.vote();
+        this.chain = opened.chain();
+        this.sealedSegments = opened.sealedSegments();
+        this.terms = opened.terms();
         this.writer = opened.writer();
         this.snapshots = opened.snapshots();
         this.counts = opened.counts();
@@ -71,12 +86,12 @@ public final class SegmentedLog implements LogStore {
     }
 
     /**
-     * Opens a group's log, and makes an empty one where there is none.
+     * Opens a group's log, creating an empty one if none exists.
      *
-     * @param directory of the group
-     * @param mustExist refuse, rather than make an empty one: the member has been at work before
-     * @throws CorruptLogException if something is damaged that had been durable; nothing has been changed
-     * @throws StorageException if it is another group's, of a newer format, or missing
+     * @param directory the group's directory
+     * @param mustExist whether to fail instead of creating an empty log, because the member has run before
+     * @throws CorruptLogException if durable data is corrupt; nothing has been changed
+     * @throws StorageException if the log belongs to another group, has a newer format, or is missing
      */
     public static SegmentedLog open(Disk disk, Path directory, long group, LogOptions options, boolean mustExist)
             throws IOException {
@@ -89,7 +104,7 @@ public final class SegmentedLog implements LogStore {
             try {
                 decoded.add(new StoredLog.ConfigurationAt(entry.index(), Configuration.decode(entry.payload())));
             } catch (IllegalArgumentException e) {
-                throw new StorageException("Entry " + entry.index() + " can't be read: " + e.getMessage(), e);
+                throw new StorageException("Entry " + entry.index() + " cannot be read: " + e.getMessage(), e);
             }
         }
         return decoded;
@@ -111,7 +126,8 @@ public final class SegmentedLog implements LogStore {
         BatchPlan plan = BatchPlan.of(batch, writer.end(), vote.state().term(), writer.commitIndex(), writer::termAt);
         HardState state = plan.hardState();
         if (state != null && vote.isBehind(state)) {
-            throw new IllegalArgumentException("Term and vote must not go back: from " + vote.state() + " to " + state);
+            throw new IllegalArgumentException("The term must not decrease, nor the vote change within a term: from "
+                    + vote.state() + " to " + state);
         }
         writer.check(plan);
         try {
@@ -121,7 +137,7 @@ public final class SegmentedLog implements LogStore {
                 counts.hardStateSynced();
             }
             if (prepared != null) {
-                prepared.carryOut(vote.version());
+                prepared.write(vote.version());
                 lastIndex = writer.end().index();
             }
             rememberNewSegment();
@@ -133,7 +149,10 @@ public final class SegmentedLog implements LogStore {
         }
     }
 
-    /** Before anything in it is acknowledged: were it lost, nothing else would say that it was there. */
+    /**
+     * Records a new segment in the vote file before any entry in it is acknowledged. Otherwise the loss of that segment
+     * could not be detected.
+     */
     private void rememberNewSegment() throws IOException {
         LogPosition durable = writer.durable();
         if (durable.sequence() != vote.log().sequence()) {
@@ -144,8 +163,9 @@ public final class SegmentedLog implements LogStore {
 
     private StorageException fail(Throwable cause) {
         StorageException first = new StorageException(
-                "The log can't be written any more: " + cause + ". What is on the disk is not known now, so it is not"
-                        + " tried again. Check the disk and start this member anew; it goes on with what it finds.",
+                "Writing the log failed: " + cause
+                        + ". The state of the disk is now unknown, so the write is not retried. Check the disk"
+                        + " and restart this member; it will recover from the data on disk.",
                 cause);
         failure = first;
         return first;
@@ -154,7 +174,7 @@ public final class SegmentedLog implements LogStore {
     private void checkUsable() throws StorageException {
         IOException first = failure;
         if (first != null) {
-            throw new StorageException("The log has failed before: " + first.getMessage(), first);
+            throw new StorageException("The log is unusable after an earlier failure: " + first.getMessage(), first);
         }
         if (closed) {
             throw new StorageException("The log is closed.");
@@ -205,13 +225,18 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public Scrub scrub() {
-        return writer.scrub();
+        return new LogScrubber(disk, chain, snapshots);
     }
 
     @Override
     public LiveRepair repair(CorruptLogException damage) throws IOException {
         checkUsable();
-        return writer.repair(damage);
+        boolean isSealed = logDirectory.equals(damage.file().getParent())
+                && !chain.active().path().equals(damage.file());
+        if (!isSealed) {
+            throw damage;
+        }
+        return new SealedSegmentRepair(disk, chain, sealedSegments, terms, damage.file());
     }
 
     @Override

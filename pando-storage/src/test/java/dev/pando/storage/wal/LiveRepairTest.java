@@ -243,7 +243,7 @@ class LiveRepairTest {
 
     private static void rot(MemoryDisk disk, Path path, int at) throws IOException {
         disk.flip(path, at, 1);
-        disk.delete(SegmentNames.sidecarOf(path));
+        disk.delete(SegmentNames.indexFileOf(path));
     }
 
     private static boolean haveCommon(LiveRepair.Missing one, LiveRepair.Missing other) {
@@ -337,7 +337,7 @@ class LiveRepairTest {
         }
         assertThatThrownBy(() -> Damage.open(disk))
                 .isInstanceOf(CorruptLogException.class)
-                .hasMessageContaining(aside + " is damaged");
+                .hasMessageContaining(aside + " is corrupt");
         OfflineLogRepairTest.repair(OfflineLogRepairTest.examine(disk), OfflineLogRepairTest.having(stored.entries()));
         try (LogStore store = Damage.open(disk)) {
             assertThat(LogModel.readAll(store)).isEqualTo(stored.entries());

@@ -8,9 +8,9 @@ import dev.pando.fuzz.Checksums;
 import dev.pando.storage.Disk;
 import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.checksum.Checksum;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.BadFrameException;
-import dev.pando.storage.wal.format.Checksum;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.FrameCursor;
 import dev.pando.storage.wal.format.FrameHeader;
@@ -125,7 +125,7 @@ final class SegmentFuzzTest {
                 .putLong(40, 1 << 20)
                 .putInt(48, 99);
         for (byte[] each : new byte[][] {bytes, Checksums.mended(sidecar, 12)}) {
-            MemoryDisk disk = MemoryDisk.holding(Map.of(segment.sidecar(), each));
+            MemoryDisk disk = MemoryDisk.holding(Map.of(segment.indexFile(), each));
             Allocation.bounded(each.length, () -> {
                 SegmentIndex index = IndexFile.read(disk, segment);
                 assertThat(index == null || index.points() * 16 <= each.length).isTrue();

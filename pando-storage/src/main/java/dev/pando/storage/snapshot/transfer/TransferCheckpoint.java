@@ -2,18 +2,18 @@ package dev.pando.storage.snapshot.transfer;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.UnknownFormatException;
-import dev.pando.storage.snapshot.format.Checksums;
+import dev.pando.storage.checksum.Checksum;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file beside {@code SnapshotNames#INCOMING}: which snapshot that is, and two marks, written in turn, of how much of it was
- * durable. A mark is written after the sync that it tells of, so it is true whether it reached the disk itself or not.
+ * The checkpoint file of a snapshot transfer. It identifies the snapshot, and holds two alternately written marks that
+ * record how many bytes are durable. A mark is written after the fsync that it describes, so any mark that reaches the
+ * disk is true.
  */
 public final class TransferCheckpoint implements AutoCloseable {
     private static final int FORMAT = 1;
@@ -46,12 +46,12 @@ public final class TransferCheckpoint implements AutoCloseable {
         this.marksAt = marksAt;
     }
 
-    /** How many bytes of the snapshot's file were synced. */
+    /** Returns the number of bytes of the snapshot file that are fsynced. */
     long durable() {
         return durable;
     }
 
-    /** Makes the file, durable but for its name. */
+    /** Creates and fsyncs the file. The caller must fsync the directory. */
     static TransferCheckpoint create(Disk disk, Path path, SnapshotHeader header, long fileBytes) throws IOException {
         ByteBuffer head = encode(header, fileBytes);
         int length = head.capacity();
@@ -68,7 +68,7 @@ public final class TransferCheckpoint implements AutoCloseable {
         }
     }
 
-    /** Opens the file, if it tells of just this snapshot; null otherwise. */
+    /** Opens the file if it describes exactly this snapshot; otherwise returns null. */
     static @Nullable TransferCheckpoint open(Disk disk, Path path, SnapshotHeader header, long fileBytes)
             throws IOException {
         ByteBuffer head = encode(header, fileBytes);
@@ -90,7 +90,7 @@ public final class TransferCheckpoint implements AutoCloseable {
             return state;
         } catch (IOException e) {
             same = false;
-            return null; // the disk can't read it
+            return null; // read error
         } finally {
             if (!same) {
                 file.close();
@@ -99,9 +99,10 @@ public final class TransferCheckpoint implements AutoCloseable {
     }
 
     /**
-     * Up to where the snapshot goes that such a file tells of; 0 if it is damaged, or can't be read, or is of another group.
+     * Returns the index of the snapshot that a checkpoint file describes; 0 if the file is corrupt, unreadable or
+     * belongs to another group.
      *
-     * @throws UnknownFormatException if it is of a newer format
+     * @throws UnknownFormatException if the file has a newer format
      */
     public static long indexIn(Disk disk, Path path, long group) throws IOException {
         try (Disk.File file = disk.open(path)) {
@@ -114,7 +115,7 @@ public final class TransferCheckpoint implements AutoCloseable {
                 return 0;
             }
             ByteBuffer head = ByteBuffer.allocate(length);
-            if (file.read(head, 0) < length || head.getInt(CRC_AT) != Checksums.around(head, CRC_AT, length)) {
+            if (file.read(head, 0) < length || head.getInt(CRC_AT) != Checksum.ofBlock(head, CRC_AT, length)) {
                 return 0;
             }
             if (head.getInt(FORMAT_AT) != FORMAT) {
@@ -137,7 +138,7 @@ public final class TransferCheckpoint implements AutoCloseable {
         out.putLong(GROUP_AT, header.group()).putLong(FILE_BYTES_AT, fileBytes);
         out.putLong(INDEX_AT, header.point().index());
         out.position(HEADER_AT).put(encoded).clear();
-        return out.putInt(CRC_AT, Checksums.around(out, CRC_AT, length));
+        return out.putInt(CRC_AT, Checksum.ofBlock(out, CRC_AT, length));
     }
 
     private void readMarks() throws IOException {
@@ -152,7 +153,7 @@ public final class TransferCheckpoint implements AutoCloseable {
         }
     }
 
-    /** So many bytes were synced just now. */
+    /** Durably records how many bytes of the snapshot file have been fsynced. */
     void mark(long bytes) throws IOException {
         lastMark++;
         ByteBuffer mark = ByteBuffer.allocate(MARK_BYTES).putLong(0, bytes).putInt(MARK_NUMBER_AT, lastMark);
@@ -163,10 +164,7 @@ public final class TransferCheckpoint implements AutoCloseable {
     }
 
     private int markCrc(ByteBuffer marks, int at) {
-        CRC32C crc = new CRC32C();
-        Checksums.add(crc, id);
-        crc.update(marks.slice(at, MARK_CRC_AT));
-        return (int) crc.getValue();
+        return new Checksum().add(id).add(marks, at, MARK_CRC_AT).value();
     }
 
     @Override

@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all of a segment, goes on behind what is damaged, and says what is missing there. Changes nothing on disk. */
+/**
+ * Scans a whole segment, skipping over corrupt ranges and recording which entries each one lacks. Changes nothing on
+ * disk.
+ */
 public final class CorruptionScanner {
     private static final int WINDOW_BYTES = 1 << 20;
 
@@ -32,7 +35,7 @@ public final class CorruptionScanner {
     private final SegmentScanner scan;
     private final long limit;
     private final FrameCursor finder;
-    private final List<CorruptRange> holes = new ArrayList<>();
+    private final List<CorruptRange> ranges = new ArrayList<>();
 
     private CorruptionScanner(Disk.File file, SegmentHeader.Found found, long limit) {
         this.file = file;
@@ -43,97 +46,101 @@ public final class CorruptionScanner {
     }
 
     /**
-     * What a segment has, and what it lacks.
+     * The contents and corrupt ranges of a segment.
      *
-     * @param index of all that it had: where entries are missing, too
-     * @param holes in the order of the file
-     * @param voteVersion the newest that a good frame has seen, 0 for none
-     * @param commitIndex the newest that the header or a good frame knows of
-     * @param lastCrc what a frame, or a segment, repeats that goes on from the end
+     * @param index the index of all entries, including the missing ones
+     * @param ranges the corrupt ranges, in file order
+     * @param voteVersion the highest vote file version recorded in a valid frame; 0 for none
+     * @param commitIndex the highest commit index recorded in the header or a valid frame
+     * @param lastCrc the checksum that a following frame or segment chains to
      */
     public record Result(
-            SegmentIndex index, List<CorruptRange> holes, long voteVersion, long commitIndex, int lastCrc) {}
+            SegmentIndex index, List<CorruptRange> ranges, long voteVersion, long commitIndex, int lastCrc) {}
 
     /**
-     * Examines a segment that is written to no more.
+     * Scans a sealed segment.
      *
-     * @param next the header of the one after it
-     * @throws CorruptLogException if the next segment does not follow on what is there
+     * @param next the next segment's header
+     * @throws CorruptLogException if the next segment does not continue this one
      */
     static Result ofSealed(Disk.File file, SealedSegment segment, SegmentHeader.Found found, SegmentHeader next)
             throws IOException {
-        CorruptionScanner examination = new CorruptionScanner(file, found, segment.end());
-        while (examination.scan.run() != null) {
-            examination.passOverDamage(segment.lastCrc(), next.before());
+        CorruptionScanner scanner = new CorruptionScanner(file, found, segment.end());
+        while (scanner.scan.run() != null) {
+            scanner.skipCorruption(segment.lastCrc(), next.before());
         }
-        examination.leaveOutWhatWasCut(segment.lastCrc(), next.before());
-        if (examination.scan.lastCrc() != segment.lastCrc()) {
+        scanner.extendOverTruncatedEntries(segment.lastCrc(), next.before());
+        if (scanner.scan.lastCrc() != segment.lastCrc()) {
             throw new CorruptLogException(
                     segment.path(),
                     segment.end(),
                     0,
-                    "the segment is not the one that its successor was made after: its last frame is another.");
+                    "the segment's last frame does not match the checksum recorded in the next"
+                            + " segment's header.");
         }
-        return examination.result();
+        return scanner.result();
     }
 
     /**
-     * Examines the newest segment, up to where a crash may have torn it.
+     * Scans the newest segment, stopping at a write that a crash may have torn.
      *
-     * @param durableUpTo below this everything is known to have been synced, 0 if that is not known
+     * @param durableUpTo the offset below which everything is known to have been fsynced; 0 if unknown
      */
     static Result ofNewest(SegmentFile file, SegmentHeader.Found found, long durableUpTo) throws IOException {
         long size = found.header().segmentBytes();
-        CorruptionScanner examination = new CorruptionScanner(file, found, size);
-        boolean endsInDamage = false;
-        while (!endsInDamage && examination.scan.run() != null) {
-            long at = examination.position();
-            long garbageEnd = TailScan.garbageEnd(file, at, size);
-            boolean isLost = file.isLost(at, garbageEnd);
+        CorruptionScanner scanner = new CorruptionScanner(file, found, size);
+        boolean endsInCorruption = false;
+        while (!endsInCorruption && scanner.scan.run() != null) {
+            long at = scanner.position();
+            long nonZeroEnd = TailScan.nonZeroEnd(file, at, size);
+            boolean isLost = file.isLost(at, nonZeroEnd);
             boolean isMarked = at < durableUpTo
-                    || TailScan.laterWitness(file, found.header().key(), at, garbageEnd) != null;
-            if (isLost && !isMarked && examination.isUnused()) {
-                examination.passOver(
-                        Math.min(size, FrameHeader.align(garbageEnd)),
-                        examination.scan.lastCrc() + 1,
-                        examination.scan.index().end());
+                    || TailScan.findFrameWrittenAfterSync(file, found.header().key(), at, nonZeroEnd) != null;
+            if (isLost && !isMarked && scanner.isUnused()) {
+                scanner.skip(
+                        Math.min(size, FrameHeader.align(nonZeroEnd)),
+                        scanner.scan.lastCrc() + 1,
+                        scanner.scan.index().end());
                 continue;
             }
-            if (!isMarked && !isLost) { // a crash has torn it
+            if (!isMarked && !isLost) { // a torn write, not corruption
                 break;
             }
-            endsInDamage = !examination.passOverDamage(durableUpTo, garbageEnd);
+            endsInCorruption = !scanner.skipCorruption(durableUpTo, nonZeroEnd);
         }
-        examination.leaveOutWhatWasCut(
-                examination.scan.lastCrc(), examination.scan.index().end());
-        if (endsInDamage) {
-            examination.endsInDamage(durableUpTo);
+        scanner.extendOverTruncatedEntries(
+                scanner.scan.lastCrc(), scanner.scan.index().end());
+        if (endsInCorruption) {
+            scanner.endsInCorruption(durableUpTo);
         }
-        return examination.result();
+        return scanner.result();
     }
 
-    /** Whether the log ends here, if nothing says that it went on: frames follow one another without gaps. */
+    /** Returns whether zeros follow. Frames have no gaps, so the log ends here unless other evidence says otherwise. */
     private boolean isUnused() throws IOException {
         finder.moveTo(position());
         return finder.peek() == 0;
     }
 
     private Result result() {
-        return new Result(scan.index(), List.copyOf(holes), scan.voteVersion(), scan.commitIndex(), scan.lastCrc());
+        return new Result(scan.index(), List.copyOf(ranges), scan.voteVersion(), scan.commitIndex(), scan.lastCrc());
     }
 
     private long position() {
         return scan.index().endOffset();
     }
 
-    /** In the newest segment there has to be something behind the damage, or enough in it. */
-    private boolean passOverDamage(long durableUpTo, long garbageEnd) throws IOException {
-        return passOverRecords() || passOverFrames() || passOverLastFrame(durableUpTo, garbageEnd);
+    /**
+     * Skips corruption in the newest segment. Fails unless a later frame or the corrupt frame itself shows what was
+     * lost.
+     */
+    private boolean skipCorruption(long durableUpTo, long nonZeroEnd) throws IOException {
+        return skipCorruptRecords() || skipCorruptFrames() || skipCorruptLastFrame(durableUpTo, nonZeroEnd);
     }
 
-    /** Nothing behind the damage can be read: nobody here knows up to where this member had acknowledged entries. */
-    private void endsInDamage(long durableUpTo) {
-        holes.add(new CorruptRange.LostFrames(
+    /** Records a corrupt end of the log. How far this member had acknowledged entries is then unknown. */
+    private void endsInCorruption(long durableUpTo) {
+        ranges.add(new CorruptRange.LostFrames(
                 position(),
                 Math.max(position(), durableUpTo),
                 scan.lastCrc(),
@@ -143,20 +150,20 @@ public final class CorruptionScanner {
                 new LogEnd(LogRepair.UNKNOWN, 0, 0)));
     }
 
-    /** Behind what is damaged comes the next frame, or else the end that the next segment knows. */
-    private void passOverDamage(int lastCrc, LogEnd after) throws IOException {
-        if (!passOverRecords() && !passOverFrames()) {
-            passOver(limit, lastCrc, after);
+    /** Skips corruption in a sealed segment, up to the next valid frame or to the end that the next segment records. */
+    private void skipCorruption(int lastCrc, LogEnd after) throws IOException {
+        if (!skipCorruptRecords() && !skipCorruptFrames()) {
+            skip(limit, lastCrc, after);
         }
     }
 
-    /** If the frame's head is right, it says which records there were, and those that are can be read. */
-    private boolean passOverRecords() throws IOException {
+    /** Skips a frame whose header is valid, recording each corrupt record. Its intact records stay readable. */
+    private boolean skipCorruptRecords() throws IOException {
         Frame frame = wholeFrame();
         if (frame == null || frame.header().previousCrc() != scan.lastCrc()) {
             return false;
         }
-        int known = holes.size();
+        int known = ranges.size();
         FrameHeader head = frame.header();
         CorruptRange.LostFrames whole = new CorruptRange.LostFrames(
                 frame.offset(),
@@ -174,16 +181,16 @@ public final class CorruptionScanner {
             try {
                 readable.addAll(frame.entries(index, index));
             } catch (BadFrameException e) {
-                holes.add(new CorruptRange.LostRecord(
+                ranges.add(new CorruptRange.LostRecord(
                         whole, at, length, FrameHeader.recordCrc(frame.window(), frame.at(), i), index));
             }
             at += length;
         }
-        if (holes.size() == known) {
-            return false; // it is not a record that is wrong
+        if (ranges.size() == known) {
+            return false; // the problem is not in a record
         }
         LogEnd after = new LogEnd(head.lastIndexAfter(), head.term(), timeOfLast(readable, head));
-        scan.passOver(head, frame.crc(), after, SegmentScanner.configurationsIn(readable));
+        scan.skip(head, frame.crc(), after, SegmentScanner.configurationsIn(readable));
         return true;
     }
 
@@ -202,25 +209,25 @@ public final class CorruptionScanner {
         }
     }
 
-    /** What the next good frame repeats of what was before it says what the damaged ones came to. */
-    private boolean passOverFrames() throws IOException {
+    /** Skips to the next valid frame, whose header says where the log ended after the corrupt frames. */
+    private boolean skipCorruptFrames() throws IOException {
         finder.moveTo(position() + FrameHeader.ALIGNMENT);
         Frame next = finder.find(limit);
         if (next == null) {
             return false;
         }
         FrameHeader head = next.header();
-        if (head.type() == FrameType.CUT) { // of what nobody knows: it belongs to the hole
-            passOver(next.end(), next.crc(), head.before());
+        if (head.type() == FrameType.CUT) { // the entries that it truncated are unknown, so include it in the range
+            skip(next.end(), next.crc(), head.before());
         } else {
-            passOver(next.offset(), head.previousCrc(), head.before());
+            skip(next.offset(), head.previousCrc(), head.before());
         }
         return true;
     }
 
-    /** If only the head of the last frame is damaged, its entries say where the log had come to. */
-    private boolean passOverLastFrame(long durableUpTo, long garbageEnd) throws IOException {
-        long end = Math.min(limit, FrameHeader.align(Math.max(durableUpTo, garbageEnd)));
+    /** Skips the last frame if only its header is corrupt. Its entries show where the log ended. */
+    private boolean skipCorruptLastFrame(long durableUpTo, long nonZeroEnd) throws IOException {
+        long end = Math.min(limit, FrameHeader.align(Math.max(durableUpTo, nonZeroEnd)));
         byte[] bytes = new byte[Math.toIntExact(end - position())];
         file.read(ByteBuffer.wrap(bytes), position());
         List<LogEntry> entries = FrameReconstructor.entries(
@@ -230,69 +237,69 @@ public final class CorruptionScanner {
             return false;
         }
         LogEntry last = entries.get(entries.size() - 1);
-        passOver(frameEnd, scan.lastCrc() ^ last.crc(), SegmentScanner.endOf(last)); // nobody repeats its checksum yet
+        skip(frameEnd, scan.lastCrc() ^ last.crc(), SegmentScanner.endOf(last)); // nothing chains to it yet
         return true;
     }
 
     /**
-     * Entries that were cut later on are nowhere any more: nobody can give them, and nobody needs them. So a hole that had some goes on up to
-     * where they were cut, and what is missing from it is what was left then.
+     * Extends each corrupt range that held later-truncated entries up to the truncation. Those entries are not needed
+     * and no member can supply them, so only the surviving entries count as missing.
      */
-    private void leaveOutWhatWasCut(int lastCrc, LogEnd end) throws IOException {
-        List<CorruptRange> found = List.copyOf(holes);
-        holes.clear();
+    private void extendOverTruncatedEntries(int lastCrc, LogEnd end) throws IOException {
+        List<CorruptRange> found = List.copyOf(ranges);
+        ranges.clear();
         long doneUpTo = 0;
-        for (CorruptRange hole : found) {
-            if (hole.offset() >= doneUpTo) {
-                CorruptRange live = hole;
-                CorruptRange more = cutLater(live, found, lastCrc, end);
+        for (CorruptRange range : found) {
+            if (range.offset() >= doneUpTo) {
+                CorruptRange live = range;
+                CorruptRange more = extendToTruncation(live, found, lastCrc, end);
                 while (more != null) {
                     live = more;
-                    more = cutLater(live, found, lastCrc, end);
+                    more = extendToTruncation(live, found, lastCrc, end);
                 }
-                holes.add(live);
+                ranges.add(live);
                 doneUpTo = live instanceof CorruptRange.LostFrames frames ? frames.endOffset() : 0;
             }
         }
     }
 
-    /** The hole with all up to where its last entry was cut; null if that is still there. */
-    private CorruptRange.@Nullable LostFrames cutLater(
-            CorruptRange hole, List<CorruptRange> all, int lastCrc, LogEnd end) throws IOException {
-        long at = hole.frames().endOffset();
+    /** Extends a range up to the truncation of its last entry; returns null if that entry is still live. */
+    private CorruptRange.@Nullable LostFrames extendToTruncation(
+            CorruptRange range, List<CorruptRange> all, int lastCrc, LogEnd end) throws IOException {
+        long at = range.frames().endOffset();
         while (at < position()) {
             CorruptRange.LostFrames other = framesAt(at, all);
             if (other != null) {
-                if (other.after().index() < hole.lastIndex()) {
-                    return hole.frames().upTo(other.endOffset(), other.nextCrc(), other.after());
+                if (other.after().index() < range.lastIndex()) {
+                    return range.frames().upTo(other.endOffset(), other.nextCrc(), other.after());
                 }
                 at = other.endOffset();
                 continue;
             }
             finder.moveTo(at);
-            Frame frame = Objects.requireNonNull(finder.tryHead(), "it was read before");
+            Frame frame = Objects.requireNonNull(finder.tryHead(), "the frame was readable earlier");
             FrameHeader head = frame.header();
-            if (head.firstIndex() <= hole.lastIndex()) {
+            if (head.firstIndex() <= range.lastIndex()) {
                 return head.type() == FrameType.CUT
-                        ? hole.frames().upTo(frame.end(), frame.crc(), head.before())
-                        : hole.frames().upTo(frame.offset(), head.previousCrc(), head.before());
+                        ? range.frames().upTo(frame.end(), frame.crc(), head.before())
+                        : range.frames().upTo(frame.offset(), head.previousCrc(), head.before());
             }
             at = frame.end();
         }
-        return end.index() < hole.lastIndex() ? hole.frames().upTo(position(), lastCrc, end) : null;
+        return end.index() < range.lastIndex() ? range.frames().upTo(position(), lastCrc, end) : null;
     }
 
-    private static CorruptRange.@Nullable LostFrames framesAt(long offset, List<CorruptRange> holes) {
-        for (CorruptRange hole : holes) {
-            if (hole instanceof CorruptRange.LostFrames frames && frames.offset() == offset) {
+    private static CorruptRange.@Nullable LostFrames framesAt(long offset, List<CorruptRange> ranges) {
+        for (CorruptRange range : ranges) {
+            if (range instanceof CorruptRange.LostFrames frames && frames.offset() == offset) {
                 return frames;
             }
         }
         return null;
     }
 
-    private void passOver(long endOffset, int nextCrc, LogEnd after) {
-        CorruptRange.LostFrames hole = new CorruptRange.LostFrames(
+    private void skip(long endOffset, int nextCrc, LogEnd after) {
+        CorruptRange.LostFrames range = new CorruptRange.LostFrames(
                 position(),
                 endOffset,
                 scan.lastCrc(),
@@ -300,7 +307,7 @@ public final class CorruptionScanner {
                 scan.index().end(),
                 scan.index().runs().toList(),
                 after);
-        holes.add(hole);
-        scan.passOver(RepairFrameEncoder.standIn(hole, header.firstIndex()), nextCrc, after, List.of());
+        ranges.add(range);
+        scan.skip(RepairFrameEncoder.standIn(range, header.firstIndex()), nextCrc, after, List.of());
     }
 }

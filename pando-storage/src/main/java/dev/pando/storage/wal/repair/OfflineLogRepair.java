@@ -35,13 +35,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mends segments in place, piece by piece; a crash at any point leaves less to do. See {@code docs/storage-format.md}.
+ * Repairs a closed log's segments in place, one range at a time. A crash at any point keeps the progress made. See
+ * {@code docs/reference/storage-format.md}.
  *
- * <p>What others have is taken only if it is sure to be what stood here: a record by its checksum; whole frames by the term of their last
- * entry and of the one before them, since logs with the same entry at an index are the same up to there (the Log Matching Property, §3.5).
+ * <p>Entries from another member are accepted only if they are provably the original ones. A single record is matched
+ * by its checksum. Whole frames are matched by the terms of their last entry and of the entry before them, since logs
+ * with the same entry at an index are identical up to that index (the Log Matching Property, §3.5).
  */
 public final class OfflineLogRepair implements LogRepair {
-    /** How much further back to look for where another log and this one are the same; each time twice as far. */
+    /**
+     * The initial number of entries to step back when searching for the point where two logs match. Doubles each time.
+     */
     private static final int FIRST_STEP_BACK = 64;
 
     private final Disk disk;
@@ -51,23 +55,23 @@ public final class OfflineLogRepair implements LogRepair {
     private final LogOptions options;
     private CorruptionMap log;
 
-    /** Unknown where it is lost, and the vote with it: no leader counts then. */
+    /** This member's term; {@link #UNKNOWN} if the term and vote are lost, in which case no leader qualifies. */
     private long term;
 
-    /** What is missing from the hole that is worked at begins here: others may have to give more than it had. */
-    private long askedFrom = Long.MAX_VALUE;
+    /** The first index to request for the current range. Stepping back can move it before the range. */
+    private long requestFrom = Long.MAX_VALUE;
 
     private int stepBack = FIRST_STEP_BACK;
 
-    /** What is worked at goes on up to where more is damaged. */
+    /** Whether the current range has been extended to include later corrupt ranges. */
     private boolean isWidened;
 
-    /** The others have dropped what this member's snapshot stands for. */
-    private boolean isCoveredGone;
+    /** Whether other members have compacted the entries that this member's snapshot covers. */
+    private boolean isCoveredCompacted;
 
     private long progress;
 
-    /** While a snapshot is received. */
+    /** Open only while a snapshot is being received. */
     private @Nullable FileSnapshotStore snapshots;
 
     private OfflineLogRepair(Disk disk, Path groupFolder, long group, LogOptions options) throws IOException {
@@ -80,10 +84,10 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /**
-     * Reads and checks all of a log. Changes nothing.
+     * Scans and verifies a whole log. Changes nothing.
      *
-     * @param groupFolder of the group
-     * @throws CorruptLogException if more is damaged than others can help with
+     * @param groupFolder the group's directory
+     * @throws CorruptLogException if the corruption cannot be repaired from other members
      */
     public static OfflineLogRepair examine(Disk disk, Path groupFolder, long group, LogOptions options)
             throws IOException {
@@ -94,10 +98,10 @@ public final class OfflineLogRepair implements LogRepair {
         try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
             CorruptionMap examined = examined(vote.log());
             for (CorruptionMap.Part part :
-                    examined.parts()) { // what was acknowledged in a later term must not be replaced
-                vote.checkKnows(part.result());
+                    examined.parts()) { // entries acknowledged in a later term must not be replaced
+                vote.checkNotBehindLog(part.result().index().end().term(), part.result().voteVersion());
             }
-            vote.checkKnows(examined.snapshot().term(), 0);
+            vote.checkNotBehindLog(examined.snapshot().term(), 0);
             term = vote.state().term();
             return examined;
         } catch (LostVoteException e) {
@@ -119,14 +123,14 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    private void examineAnew() throws IOException {
+    private void rescan() throws IOException {
         progress++;
         log = examined();
         restart();
     }
 
     private void restart() {
-        askedFrom = Long.MAX_VALUE;
+        requestFrom = Long.MAX_VALUE;
         stepBack = FIRST_STEP_BACK;
         isWidened = false;
     }
@@ -139,84 +143,87 @@ public final class OfflineLogRepair implements LogRepair {
                 log.restore(options.notices());
                 return null;
             }
-            CorruptRange hole = damaged.hole();
-            boolean isMended = (hole instanceof CorruptRange.LostFrames frames && mendAlone(damaged.at(), frames))
-                    || (hole.lastIndex() <= log.snapshot().index() && beginAfterSnapshot());
-            if (!isMended) {
+            CorruptRange range = damaged.range();
+            boolean isRepaired = (range instanceof CorruptRange.LostFrames frames && repairLocally(damaged.at(), frames))
+                    || (range.lastIndex() <= log.snapshot().index() && beginAfterSnapshot());
+            if (!isRepaired) {
                 return new Missing(
-                        firstAsked(hole),
-                        isForLeader(hole) ? UNKNOWN : hole.lastIndex(),
-                        hole.firstIndex(),
+                        firstRequested(range),
+                        isForLeader(range) ? UNKNOWN : range.lastIndex(),
+                        range.firstIndex(),
                         log.endIndex(),
-                        log.bytesFrom(damaged.at(), hole.frames().offset()));
+                        log.bytesFrom(damaged.at(), range.frames().offset()));
             }
         }
     }
 
-    /** Whether nobody knows what there was, or nobody has any of it any more. */
-    private boolean isForLeader(CorruptRange hole) {
-        return hole.lastIndex() == UNKNOWN
-                || (isCoveredGone && hole.lastIndex() <= log.snapshot().index());
+    /**
+     * Returns whether only a leader's log can fill a range: its contents are unknown, or no member has them any more.
+     */
+    private boolean isForLeader(CorruptRange range) {
+        return range.lastIndex() == UNKNOWN
+                || (isCoveredCompacted && range.lastIndex() <= log.snapshot().index());
     }
 
-    /** Whether others have only the end of it any more: what comes after the snapshot. */
-    private boolean isHalfGone(CorruptRange hole) {
-        return isCoveredGone && hole.isAcross(log.snapshot().index());
+    /** Returns whether other members have only the part of a range that follows the snapshot. */
+    private boolean isPartlyCompacted(CorruptRange range) {
+        return isCoveredCompacted && range.isAcross(log.snapshot().index());
     }
 
     /**
-     * At least one entry: the last one, if all that is missing was cut here and others have come in its place. Of a leader's log also the last one
-     * that is here, which says whether the two are the same up to there.
+     * Returns the first index to request. At least one entry is requested: the range's last, if the missing entries
+     * were truncated and replaced. A request to a leader also includes the last intact entry, to check that the logs
+     * match.
      */
-    private long firstAsked(CorruptRange hole) {
-        if (isHalfGone(hole)) {
+    private long firstRequested(CorruptRange range) {
+        if (isPartlyCompacted(range)) {
             return log.snapshot().index() + 1;
         }
-        long first = isForLeader(hole)
-                ? Math.max(log.base().index() + 1, hole.firstIndex() - 1)
-                : Math.min(hole.firstIndex(), hole.lastIndex());
-        return Math.min(askedFrom, first);
+        long first = isForLeader(range)
+                ? Math.max(log.base().index() + 1, range.firstIndex() - 1)
+                : Math.min(range.firstIndex(), range.lastIndex());
+        return Math.min(requestFrom, first);
     }
 
     private CorruptionMap.@Nullable Damaged current() {
-        CorruptionMap.Damaged damaged = log.next(isCoveredGone);
+        CorruptionMap.Damaged damaged = log.next(isCoveredCompacted);
         CorruptionMap.Damaged wider = damaged == null || !isWidened ? null : log.widened(damaged);
         return wider == null ? damaged : wider;
     }
 
     private CorruptionMap.Damaged damaged() {
-        return Objects.requireNonNull(current(), "nothing is missing");
+        return Objects.requireNonNull(current(), "there is nothing left to repair");
     }
 
     @Override
     public boolean put(long termBefore, List<LogEntry> entries) throws IOException {
         CorruptionMap.Damaged damaged = damaged();
-        CorruptRange hole = damaged.hole();
-        long from = firstAsked(hole);
+        CorruptRange range = damaged.range();
+        long from = firstRequested(range);
         boolean isComplete = !entries.isEmpty()
                 && entries.get(0).index() == from
-                && entries.get(entries.size() - 1).index() == hole.lastIndex()
-                && entries.size() == hole.lastIndex() + 1 - from;
+                && entries.get(entries.size() - 1).index() == range.lastIndex()
+                && entries.size() == range.lastIndex() + 1 - from;
         return isComplete && (put(damaged, new OtherLog(from, termBefore, entries)) || widen(damaged));
     }
 
     private boolean put(CorruptionMap.Damaged damaged, OtherLog other) throws IOException {
-        CorruptRange hole = damaged.hole();
-        if (hole instanceof CorruptRange.LostRecord record) {
+        CorruptRange range = damaged.range();
+        if (range instanceof CorruptRange.LostRecord record) {
             return putRecord(
                     damaged.at(), record, other.entries().get(other.entries().size() - 1));
         }
-        return isHalfGone(hole)
-                ? putAfterSnapshot(damaged.at(), hole, other)
-                : putFrames(damaged.at(), (CorruptRange.LostFrames) hole, other);
+        return isPartlyCompacted(range)
+                ? putAfterSnapshot(damaged.at(), range, other)
+                : putFrames(damaged.at(), (CorruptRange.LostFrames) range, other);
     }
 
     /**
-     * The other log has something else there. It may be that this one had it, too: if what was damaged had been cut, and the cut is among what is
-     * damaged after it. False if there is nothing more to look for.
+     * Widens the range after a mismatch with the other log. This log may have matched after all, if the corrupt entries
+     * were truncated by a later frame that is also corrupt. Returns false if there is nothing more to try.
      */
     private boolean widen(CorruptionMap.Damaged damaged) {
-        boolean isWider = !isWidened && askedFrom == Long.MAX_VALUE && log.widened(damaged) != null;
+        boolean isWider = !isWidened && requestFrom == Long.MAX_VALUE && log.widened(damaged) != null;
         if (isWider || isWidened) {
             restart();
         }
@@ -224,60 +231,61 @@ public final class OfflineLogRepair implements LogRepair {
         return isWider;
     }
 
-    /** The segment is written anew, without what the snapshot stands for. */
-    private boolean putAfterSnapshot(int at, CorruptRange hole, OtherLog other) throws IOException {
+    /** Rewrites the segment without the entries that the snapshot covers. */
+    private boolean putAfterSnapshot(int at, CorruptRange range, OtherLog other) throws IOException {
         boolean isSameLog = other.termBefore() == log.snapshot().term()
-                && other.termAt(hole.lastIndex()) == hole.frames().after().term();
+                && other.termAt(range.lastIndex()) == range.frames().after().term();
         if (!isSameLog) {
             return false;
         }
-        makeRoom();
+        deleteUnfinishedFiles();
         if (!new CorruptPrefixDropper(disk, directory, group, options, log).dropBut(at, other.entries())) {
             return false;
         }
-        examineAnew();
+        rescan();
         return true;
     }
 
-    private boolean putRecord(int at, CorruptRange.LostRecord hole, LogEntry entry) throws IOException {
-        if (entry.crc() != hole.crc() || entry.length() != hole.length()) {
+    private boolean putRecord(int at, CorruptRange.LostRecord range, LogEntry entry) throws IOException {
+        if (entry.crc() != range.crc() || entry.length() != range.length()) {
             return false;
         }
-        write(at, hole, entry.record());
+        write(at, range, entry.record());
         return true;
     }
 
-    private boolean putFrames(int at, CorruptRange.LostFrames hole, OtherLog other) throws IOException {
-        if (other.termAt(hole.lastIndex()) != hole.after().term()) {
+    private boolean putFrames(int at, CorruptRange.LostFrames range, OtherLog other) throws IOException {
+        if (other.termAt(range.lastIndex()) != range.after().term()) {
             return false;
         }
-        // No further back than what is committed, which both have: others may have dropped what is before.
-        long committed = Math.min(log.base().index(), hole.before().index());
-        boolean isAllLost = log.isAllLost(at, hole);
+        // Do not search back past the committed base, where the logs match: other members may have compacted earlier
+        // entries.
+        long committed = Math.min(log.base().index(), range.before().index());
+        boolean isAllLost = log.isAllLost(at, range);
         long lowest = isAllLost ? committed : Math.max(log.part(at).firstIndex() - 1, committed);
-        LogEnd common = lastCommon(at, hole, other, lowest);
-        if (common == null) { // what was damaged had cut entries, too, and others had come in their place
+        LogEnd common = lastCommon(at, range, other, lowest);
+        if (common == null) { // the corrupt frames also truncated and replaced earlier entries
             return stepBack(lowest + 1, other.firstIndex());
         }
         List<LogEntry> entries = other.after(common.index());
-        return isAllLost ? putSegments(at, common, entries) : mend(at, hole, common, entries);
+        return isAllLost ? putSegments(at, common, entries) : rewriteFrames(at, range, common, entries);
     }
 
-    /** Nothing is left of a segment, and maybe of others before it. */
+    /** Rebuilds a completely lost segment, which also replaces any lost segments just before it. */
     private boolean putSegments(int at, LogEnd before, List<LogEntry> entries) throws IOException {
-        makeRoom();
+        deleteUnfinishedFiles();
         new LostSegmentRebuilder(disk, directory, group, options, log).put(at, before, entries);
-        examineAnew();
+        rescan();
         return true;
     }
 
-    /** Whether there is something before these that the logs can be compared by. */
+    /** Moves the request back to find a point where the logs match. Returns false if it cannot go further. */
     private boolean stepBack(long limit, long first) {
         long earlier = Math.max(limit, first - stepBack);
         if (earlier >= first) {
             return false;
         }
-        askedFrom = earlier;
+        requestFrom = earlier;
         stepBack *= 2;
         return true;
     }
@@ -294,8 +302,9 @@ public final class OfflineLogRepair implements LogRepair {
 
     @Override
     public boolean replaceInPart(long firstIndex, long termBefore, List<LogEntry> entries) throws IOException {
-        if (damaged().hole().lastIndex() != UNKNOWN) {
-            throw new IllegalStateException("What comes after it would be lost.");
+        if (damaged().range().lastIndex() != UNKNOWN) {
+            throw new IllegalStateException("A partial replacement is not allowed here: the entries after the corrupt range would be"
+                    + " lost.");
         }
         return replace(firstIndex, termBefore, entries, true);
     }
@@ -303,32 +312,33 @@ public final class OfflineLogRepair implements LogRepair {
     private boolean replace(long firstIndex, long termBefore, List<LogEntry> entries, boolean isPart)
             throws IOException {
         CorruptionMap.Damaged damaged = damaged();
-        if (firstIndex > firstAsked(damaged.hole())) {
+        if (firstIndex > firstRequested(damaged.range())) {
             return false;
         }
         OtherLog other = new OtherLog(firstIndex, termBefore, entries);
         LogEnd base = log.base();
-        LogEnd common = lastCommon(damaged.at(), damaged.hole().frames(), other, base.index());
+        LogEnd common = lastCommon(damaged.at(), damaged.range().frames(), other, base.index());
         if (common == null) {
             return stepBack(base.index() + 1, firstIndex);
         }
-        if (isPart) { // the log will have come to the segment after the next one, which is not there: that is as if it
-            // were lost
-            remember(new LogPosition(log.newest().header().sequence() + 2, 0));
+        if (isPart) { // Record a segment after the next one. It does not exist,
+            // so the end of the log still counts as lost.
+            recordDurable(new LogPosition(log.newest().header().sequence() + 2, 0));
         }
-        SegmentHeader.Predecessor written = goOnInNewSegment(damaged, common, other.after(common.index()));
+        SegmentHeader.Predecessor written = continueInNewSegment(damaged, common, other.after(common.index()));
         if (!isPart) {
-            remember(new LogPosition(written.sequence(), written.end()));
+            recordDurable(new LogPosition(written.sequence(), written.end()));
         }
-        examineAnew();
+        rescan();
         return true;
     }
 
     /**
-     * Up to there the log is durable, or what is not is damage that no crash has done. That has to be known before a part of it is put back: the rest
-     * may look just like a torn write then. Where term and vote are lost all of the newest segment counts as damage, whatever it looks like.
+     * Records in the vote file that the log is durable up to a position, so invalid data before it is corruption. This
+     * must precede a partial repair, after which the rest could look like a torn write. Not needed if the vote file is
+     * lost: all invalid data in the newest segment then counts as corruption.
      */
-    private void remember(LogPosition durable) throws IOException {
+    private void recordDurable(LogPosition durable) throws IOException {
         if (term != UNKNOWN) {
             try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
                 vote.renew(durable);
@@ -336,33 +346,36 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    /** The log ends there, and the next segment says so; all that came after it is left out, and goes. */
-    private SegmentHeader.Predecessor goOnInNewSegment(
+    /**
+     * Truncates the log after {@code end} by writing a new segment that continues from there with the given entries.
+     */
+    private SegmentHeader.Predecessor continueInNewSegment(
             CorruptionMap.Damaged damaged, LogEnd end, List<LogEntry> entries) throws IOException {
         CorruptionMap.Part part = log.part(damaged.at());
-        CorruptRange.LostFrames hole = damaged.hole().frames();
+        CorruptRange.LostFrames range = damaged.range().frames();
         raiseTerm(
                 entries.isEmpty() ? end.term() : entries.get(entries.size() - 1).term());
-        makeRoom();
+        deleteUnfinishedFiles();
         SegmentHeader header = new SegmentHeader(
                 new SegmentKey(group, options.random().nextLong()),
                 log.newest().header().sequence() + 1,
                 0,
                 end,
-                predecessor(damaged.at(), hole, end),
+                predecessor(damaged.at(), range, end),
                 Math.max(log.base().index(), Math.min(part.header().commitIndex(), end.index())),
                 log.configurationAt(end.index()));
         SegmentHeader.Predecessor written = new RepairSegmentWriter(header, entries).write(disk, directory, options);
         options.notices()
                 .info(
-                        "{}: what was damaged at offset {}, and came after it, is now as other members have it, from entry {} on.",
+                        "{}: replaced the corrupt data at offset {} and everything after it with"
+                                + " another member's log, starting at entry {}.",
                         part.path(),
-                        hole.offset(),
+                        range.offset(),
                         end.index() + 1);
         return written;
     }
 
-    private void makeRoom() throws IOException {
+    private void deleteUnfinishedFiles() throws IOException {
         disk.createDirectories(directory);
         for (String name : disk.list(directory)) {
             if (SegmentNames.isUnfinished(name)) {
@@ -371,7 +384,7 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    /** No log has entries of a later term than its member knows. It has not voted in that one. */
+    /** Raises the term, with no vote, because a log must not hold entries of a later term than its member's. */
     private void raiseTerm(long newest) throws IOException {
         if (newest > term) {
             try (VoteFile vote = VoteFile.open(disk, VoteFile.in(groupFolder), group, options.notices())) {
@@ -380,8 +393,8 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    /** The newest segment that has an entry up to there; none where the log begins after that. */
-    private SegmentHeader.Predecessor predecessor(int damagedAt, CorruptRange.LostFrames hole, LogEnd end) {
+    /** Returns the newest segment with an entry up to the given one; none if the log starts after it. */
+    private SegmentHeader.Predecessor predecessor(int damagedAt, CorruptRange.LostFrames range, LogEnd end) {
         int at = Math.min(damagedAt, log.partOf(end.index()));
         CorruptionMap.Part part = log.part(at);
         if (end.index() == log.base().index()) {
@@ -389,7 +402,7 @@ public final class OfflineLogRepair implements LogRepair {
         }
         SealedSegment sealed = part.sealed();
         return at == damagedAt || sealed == null
-                ? new SegmentHeader.Predecessor(part.header().sequence(), hole.offset(), hole.previousCrc())
+                ? new SegmentHeader.Predecessor(part.header().sequence(), range.offset(), range.previousCrc())
                 : sealed.asPredecessor();
     }
 
@@ -427,18 +440,19 @@ public final class OfflineLogRepair implements LogRepair {
         VoteFile.Version version = new VoteFile.Version(seen + 1, new HardState(restored, self), durable);
         VoteFile.create(disk, groupFolder, group, version).close();
         options.notices()
-                .info("{}: term and vote were lost; no vote is given any more up to term {}.", groupFolder, restored);
+                .info("{}: recreated the lost vote file. This member will grant no votes up to and including"
+                        + " term {}.", groupFolder, restored);
         term = restored;
         progress++;
     }
 
-    /** What another member has of its log. */
+    /** A range of another member's log. */
     private record OtherLog(long firstIndex, long termBefore, List<LogEntry> entries) {
         long lastIndex() {
             return firstIndex + entries.size() - 1;
         }
 
-        /** Of an entry that it has, or of the one before the first. */
+        /** Returns the term of an entry in the range, or of the entry just before it. */
         long termAt(long index) {
             return index == firstIndex - 1
                     ? termBefore
@@ -451,17 +465,17 @@ public final class OfflineLogRepair implements LogRepair {
     }
 
     /**
-     * The last entry up to which this log, before the hole, and the other one are the same; null if it is further back.
+     * Returns the last entry before the corrupt range at which both logs match; null if the match is further back.
      *
-     * @param lowest what is before is not looked at
+     * @param lowest the lowest index to consider
      */
-    private @Nullable LogEnd lastCommon(int at, CorruptRange.LostFrames hole, OtherLog other, long lowest)
+    private @Nullable LogEnd lastCommon(int at, CorruptRange.LostFrames range, OtherLog other, long lowest)
             throws IOException {
         long first = Math.max(other.firstIndex() - 1, lowest);
-        for (long index = Math.min(Math.max(hole.before().index(), lowest), other.lastIndex());
+        for (long index = Math.min(Math.max(range.before().index(), lowest), other.lastIndex());
                 index >= first;
                 index--) {
-            LogEnd common = other.termAt(index) == termBefore(at, hole, index) ? endAt(hole, index) : null;
+            LogEnd common = other.termAt(index) == termBefore(at, range, index) ? endAt(range, index) : null;
             if (common != null) {
                 return common;
             }
@@ -469,8 +483,8 @@ public final class OfflineLogRepair implements LogRepair {
         return null;
     }
 
-    /** The term that an entry had before the hole. */
-    private long termBefore(int at, CorruptRange.LostFrames hole, long index) {
+    /** Returns the term that an entry had before the corrupt range was written. */
+    private long termBefore(int at, CorruptRange.LostFrames range, long index) {
         if (index == log.base().index()) {
             return log.base().term();
         }
@@ -478,7 +492,7 @@ public final class OfflineLogRepair implements LogRepair {
             return log.termAt(index);
         }
         long found = 0;
-        for (TermRun run : hole.termsBefore()) {
+        for (TermRun run : range.termsBefore()) {
             if (run.firstIndex() <= index) {
                 found = run.term();
             }
@@ -486,9 +500,9 @@ public final class OfflineLogRepair implements LogRepair {
         return found;
     }
 
-    /** The log's end, were it cut after an entry that is here; null if that can't be read. */
-    private @Nullable LogEnd endAt(CorruptRange.LostFrames hole, long index) throws IOException {
-        for (LogEnd known : List.of(log.base(), hole.before())) {
+    /** Returns the end that the log would have if truncated after an entry; null if that entry is unreadable. */
+    private @Nullable LogEnd endAt(CorruptRange.LostFrames range, long index) throws IOException {
+        for (LogEnd known : List.of(log.base(), range.before())) {
             if (known.index() == index) {
                 return known;
             }
@@ -497,75 +511,75 @@ public final class OfflineLogRepair implements LogRepair {
         return entry == null ? null : SegmentScanner.endOf(entry);
     }
 
-    /** Where nothing was lost but a cut, or the head of a single frame, nobody has to be asked. */
-    private boolean mendAlone(int at, CorruptRange.LostFrames hole) throws IOException {
-        LogEnd after = hole.after();
-        if (after.index() <= hole.before().index() && termBefore(at, hole, after.index()) == after.term()) {
-            return mend(at, hole, after, List.of());
+    /** Repairs a range without other members, which works if only a truncation or a single frame header was lost. */
+    private boolean repairLocally(int at, CorruptRange.LostFrames range) throws IOException {
+        LogEnd after = range.after();
+        if (after.index() <= range.before().index() && termBefore(at, range, after.index()) == after.term()) {
+            return rewriteFrames(at, range, after, List.of());
         }
         List<LogEntry> entries;
-        try (SegmentFile file = log.part(at).remains().open(disk)) {
-            entries = FrameReconstructor.in(file, group, hole);
+        try (SegmentFile file = log.part(at).salvaged().open(disk)) {
+            entries = FrameReconstructor.in(file, group, range);
         }
-        return !entries.isEmpty() && mend(at, hole, hole.before(), entries);
+        return !entries.isEmpty() && rewriteFrames(at, range, range.before(), entries);
     }
 
-    private boolean mend(int at, CorruptRange.LostFrames hole, LogEnd before, List<LogEntry> entries)
+    private boolean rewriteFrames(int at, CorruptRange.LostFrames range, LogEnd before, List<LogEntry> entries)
             throws IOException {
         CorruptionMap.Part part = log.part(at);
-        ByteBuffer frames = RepairFrameEncoder.encode(part.header().key(), hole, before, entries);
+        ByteBuffer frames = RepairFrameEncoder.encode(part.header().key(), range, before, entries);
         if (frames == null) {
             return false;
         }
-        IndexFile.empty(disk, SegmentNames.sidecarOf(part.path())); // it would lead to frames that are no more
-        write(at, hole, frames);
+        IndexFile.empty(disk, SegmentNames.indexFileOf(part.path())); // it would point to replaced frames
+        write(at, range, frames);
         return true;
     }
 
-    private void write(int at, CorruptRange hole, ByteBuffer bytes) throws IOException {
+    private void write(int at, CorruptRange range, ByteBuffer bytes) throws IOException {
         CorruptionMap.Part part = log.part(at);
         if (part.isNewest() && part.usedUpTo() > part.durableUpTo()) {
-            try (SegmentFile file = part.remains().open(disk)) {
-                file.writeAgain(Math.max(part.remains().found().length(), part.durableUpTo()), part.usedUpTo());
+            try (SegmentFile file = part.salvaged().open(disk)) {
+                file.writeAgain(Math.max(part.salvaged().found().length(), part.durableUpTo()), part.usedUpTo());
             }
-            remember(new LogPosition(part.header().sequence(), part.usedUpTo()));
+            recordDurable(new LogPosition(part.header().sequence(), part.usedUpTo()));
             log.isDurable(at, part.usedUpTo());
         }
-        try (SegmentFile file = part.remains().open(disk)) {
-            file.write(bytes, hole.offset());
+        try (SegmentFile file = part.salvaged().open(disk)) {
+            file.write(bytes, range.offset());
             file.sync();
         }
         options.notices()
                 .info(
-                        "{}: entries {} to {} were damaged at offset {} and are as they were again.",
+                        "{}: repaired entries {} to {}, which were corrupt at offset {}.",
                         part.path(),
-                        hole.firstIndex(),
-                        hole.lastIndex(),
-                        hole.offset());
+                        range.firstIndex(),
+                        range.lastIndex(),
+                        range.offset());
         log.examineAgain(at);
         progress++;
         restart();
     }
 
-    // ---- what snapshots stand for ----
+    // ---- snapshots ----
 
     @Override
     public boolean isGone(long index) {
         boolean isCovered = index <= log.snapshot().index();
         if (isCovered) {
-            isCoveredGone = true;
+            isCoveredCompacted = true;
             restart();
         }
         return isCovered;
     }
 
-    /** All that is damaged is of entries that a snapshot stands for. False if it can't go. */
+    /** Discards corrupt entries once the snapshot covers all of them. Returns false if they cannot be discarded. */
     private boolean beginAfterSnapshot() throws IOException {
-        makeRoom();
+        deleteUnfinishedFiles();
         if (!new CorruptPrefixDropper(disk, directory, group, options, log).drop()) {
             return false;
         }
-        examineAnew();
+        rescan();
         return true;
     }
 
@@ -583,9 +597,9 @@ public final class OfflineLogRepair implements LogRepair {
     @Override
     public void install(SnapshotPoint point) throws IOException {
         raiseTerm(point.term());
-        Objects.requireNonNull(snapshots, "none was received").install(point);
+        Objects.requireNonNull(snapshots, "no snapshot was received").install(point);
         close();
-        examineAnew();
+        rescan();
     }
 
     @Override
@@ -596,7 +610,7 @@ public final class OfflineLogRepair implements LogRepair {
         }
     }
 
-    // ---- for others ----
+    // ---- serving other members ----
 
     @Override
     public List<LogEntry> read(long from, long to, int maxBytes) throws IOException {

@@ -6,9 +6,7 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LiveRepair;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.snapshot.FileSnapshotStore;
@@ -23,13 +21,11 @@ import dev.pando.storage.wal.format.SegmentNames;
 import dev.pando.storage.wal.format.SegmentScanner;
 import dev.pando.storage.wal.format.TermIndex;
 import dev.pando.storage.wal.recovery.LogRecovery;
-import dev.pando.storage.wal.repair.SealedSegmentRepair;
 import dev.pando.storage.wal.segment.ActiveSegment;
 import dev.pando.storage.wal.segment.LogReader;
 import dev.pando.storage.wal.segment.RefCountedFile;
 import dev.pando.storage.wal.segment.SealedSegmentCache;
 import dev.pando.storage.wal.segment.SegmentChain;
-import dev.pando.storage.wal.verify.LogScrubber;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -42,11 +38,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes batches of restarts, cuts and entries: first sees to it that there is room for all of a batch, then carries it out. Owns
- * what has to be known of the log to go on with it. For the log writer.
+ * Writes batches of restarts, truncations and entries. Secures disk space for a whole batch before writing any of it.
+ * Owns the in-memory state needed to append to the log. Runs on the log writer thread.
  */
 public final class BatchWriter {
-    /** The next segment is made ready when this part of one is in use: to fill it may take as long as to fill the rest of that. */
+    /**
+     * The next segment is preallocated once 1/n of the active one is used, since that can take as long as using the
+     * rest.
+     */
     private static final int PREPARED_AFTER = 8;
 
     private final Disk disk;
@@ -60,17 +59,15 @@ public final class BatchWriter {
     private final FrameWriter frames;
     private final WriteCounts counts;
 
-    private final LargeWriteDetector haste;
-    private final SegmentSpace room;
+    private final LargeWriteDetector largeWrites;
+    private final SegmentSpace space;
 
     private final TermIndex runs;
     private final NavigableMap<Long, LogEntry> configurations;
     private LogEnd end;
     private long commitIndex;
 
-    /**
-     * @param found what the log holds, of which {@code chain} was made; taken over
-     */
+    /** @param found the recovered log from which {@code chain} was built; this writer takes ownership of it */
     public BatchWriter(
             Disk disk,
             Path directory,
@@ -89,8 +86,8 @@ public final class BatchWriter {
         this.spares = new SegmentPreallocator(disk, directory, options);
         this.frames = new FrameWriter(
                 chain, found.tail().scan().lastCrc(), found.tail().scan().lastBlock());
-        this.haste = new LargeWriteDetector(options.unfilledFrom());
-        this.room = new SegmentSpace(spares);
+        this.largeWrites = new LargeWriteDetector(options.unfilledFrom());
+        this.space = new SegmentSpace(spares);
         this.counts = counts;
         this.runs = found.runs();
         this.reader = new LogReader(disk, chain, sealedSegments, runs);
@@ -100,7 +97,7 @@ public final class BatchWriter {
                 Math.max(found.tail().scan().commitIndex(), snapshots.point().index());
     }
 
-    /** A batch for which there is room. */
+    /** A batch for which disk space has been secured. */
     public final class Prepared {
         private final BatchPlan batch;
         private final List<BatchLayout.Step> steps;
@@ -112,26 +109,26 @@ public final class BatchWriter {
             this.batch = batch;
             this.steps = steps;
             this.reserved = reserved;
-            this.endAfterCut = batch.cutFrom() > 0 ? endAt(batch.cutFrom() - 1) : end; // of no use with a restart
+            this.endAfterCut = batch.truncateFrom() > 0 ? endAt(batch.truncateFrom() - 1) : end; // unused with a restart
         }
 
         /**
          * Makes the batch durable.
          *
-         * @param voteVersion of the term and vote that are durable
+         * @param voteVersion the durable version of the vote file
          */
-        public void carryOut(long voteVersion) throws IOException {
+        public void write(long voteVersion) throws IOException {
             commitIndex = batch.commitIndex();
-            if (batch.cutFrom() > 0) {
-                runs.cut(batch.cutFrom());
-                configurations.tailMap(batch.cutFrom(), true).clear();
+            if (batch.truncateFrom() > 0) {
+                runs.truncate(batch.truncateFrom());
+                configurations.tailMap(batch.truncateFrom(), true).clear();
             }
             end = endAfterCut;
             for (BatchLayout.Step step : steps) {
                 if (step instanceof BatchLayout.Restart) {
                     restart(Objects.requireNonNull(batch.restart()), reserved.remove());
-                } else if (step instanceof BatchLayout.Cut cut) {
-                    frames.append(FrameType.CUT, context(cut.fromIndex(), voteVersion));
+                } else if (step instanceof BatchLayout.Truncate truncate) {
+                    frames.append(FrameType.CUT, context(truncate.fromIndex(), voteVersion));
                 } else if (step instanceof BatchLayout.Roll roll) {
                     roll(roll.firstIndex(), reserved.remove());
                 } else if (step instanceof BatchLayout.Append append) {
@@ -147,21 +144,21 @@ public final class BatchWriter {
         }
     }
 
-    /** The disk has given room for all of the active segment. */
+    /** Records that the whole active segment is preallocated. */
     public void beginFilled() {
-        room.isFilled(chain.active().header().segmentBytes());
+        space.isFilled(chain.active().header().segmentBytes());
     }
 
     public LogEnd end() {
         return end;
     }
 
-    /** Where the log stood before the first entry that is stored. */
+    /** Returns the end of the log before the first stored entry. */
     public LogEnd base() {
         return chain.base();
     }
 
-    /** The term of the base, or of an entry after it. */
+    /** Returns the term of the base entry or of a later one. */
     public long termAt(long index) {
         return runs.termAt(index);
     }
@@ -170,7 +167,7 @@ public final class BatchWriter {
         return commitIndex;
     }
 
-    /** Any thread. */
+    /** May be called from any thread. */
     public long logBytes() {
         return chain.bytes();
     }
@@ -187,7 +184,7 @@ public final class BatchWriter {
         return reader;
     }
 
-    /** @throws IllegalArgumentException if the snapshot of a restart is not there, or an old one */
+    /** @throws IllegalArgumentException if the batch's restart snapshot has not been received, or is outdated */
     public void check(BatchPlan batch) {
         if (batch.restart() != null) {
             snapshots.checkMayInstall(batch.restart());
@@ -195,12 +192,12 @@ public final class BatchWriter {
     }
 
     /**
-     * Makes sure of the room for a batch. Writes nothing of it.
+     * Secures disk space for a batch, without writing it.
      *
-     * @throws StorageFullException if there is none
+     * @throws StorageFullException if the disk is full
      */
     public Prepared prepare(BatchPlan batch) throws IOException {
-        long end = endOfRoomFor(batch);
+        long end = usableEndFor(batch);
         List<BatchLayout.Step> steps = place(batch, end, false);
         try {
             return new Prepared(batch, steps, takeSpares(steps));
@@ -210,40 +207,44 @@ public final class BatchWriter {
                 throw e;
             }
             options.notices()
-                    .warn("{} The batch goes into the reserve, since users have nothing in it.", e.getMessage());
+                    .warn("{} Writing this batch to the reserved space, because it contains no application"
+                            + " entries.", e.getMessage());
             return new Prepared(batch, withReserve, new ArrayDeque<>());
         }
     }
 
-    /** Up to where the batch may go in the active segment. */
-    private long endOfRoomFor(BatchPlan batch) throws IOException {
+    /** Returns the offset up to which the batch may use the active segment. */
+    private long usableEndFor(BatchPlan batch) throws IOException {
         ActiveSegment active = chain.active();
         long bytes = active.header().segmentBytes();
         if (batch.restart() != null) {
-            return bytes; // nothing goes there
+            return bytes; // nothing is written to this segment
         }
-        if (isToBeLeft(batch)) {
+        if (shouldRollEarly(batch)) {
             return frames.position();
         }
-        long wanted = frames.position() + BatchLayout.mostBytesOf(batch, options.segmentBytes());
-        return room.upTo(active.file().file(), bytes, frames.nextBlock(), wanted);
+        long wanted = frames.position() + BatchLayout.maxBytesOf(batch, options.segmentBytes());
+        return space.upTo(active.file().file(), bytes, frames.nextBlock(), wanted);
     }
 
-    private List<BatchLayout.Step> place(BatchPlan batch, long endOfRoom, boolean reserve) {
+    private List<BatchLayout.Step> place(BatchPlan batch, long usableEnd, boolean reserve) {
         SegmentHeader header = chain.active().header();
-        BatchLayout.Room here = new BatchLayout.Room(frames.position(), endOfRoom, header.firstIndex());
+        BatchLayout.Space here = new BatchLayout.Space(frames.position(), usableEnd, header.firstIndex());
         return BatchLayout.of(batch, here, options.segmentBytes(), maxHeaderBytes(batch), reserve);
     }
 
-    /** Small syncs are faster in a segment that was filled, and there is one. What is left of this one has taken no room. */
-    private boolean isToBeLeft(BatchPlan batch) {
-        return room.isUnfilled()
-                && batch.cutFrom() == 0
+    /**
+     * Returns whether to leave a sparse active segment early because a preallocated one is ready, in which small fsyncs
+     * are faster. The unused part of the sparse segment takes no disk space.
+     */
+    private boolean shouldRollEarly(BatchPlan batch) {
+        return space.isUnfilled()
+                && batch.truncateFrom() == 0
                 && end.index() >= chain.active().header().firstIndex()
                 && spares.isFilledOneWanted();
     }
 
-    /** The most that a new segment's header can take, whichever configuration is the latest then. */
+    /** Returns the maximum size of a new segment's header, over all configurations that it could hold. */
     private int maxHeaderBytes(BatchPlan batch) {
         int bytes = SegmentHeader.lengthWith(null);
         for (LogEntry configuration : configurations.values()) {
@@ -268,7 +269,7 @@ public final class BatchWriter {
                 taken.add(spares.take(minBytes));
             }
             if (!taken.isEmpty()) {
-                spares.haveSufficed();
+                spares.resetAttempts();
             }
         } catch (StorageFullException e) {
             for (SegmentPreallocator.Spare spare : taken) {
@@ -302,7 +303,7 @@ public final class BatchWriter {
         return new FrameWriter.Context(firstIndex, end, commitIndex, voteVersion);
     }
 
-    /** Up to where the log is durable. */
+    /** Returns how far the log is durable. */
     public LogPosition durable() {
         return new LogPosition(chain.active().header().sequence(), frames.durableUpTo());
     }
@@ -311,10 +312,10 @@ public final class BatchWriter {
         long before = frames.durableUpTo();
         frames.sync();
         counts.synced();
-        haste.synced(frames.durableUpTo() - before);
+        largeWrites.synced(frames.durableUpTo() - before);
     }
 
-    /** Seals the active segment and begins a new one; {@link #end} is right before its first index. */
+    /** Seals the active segment and starts a new one. {@link #end} must be the entry just before its first index. */
     private void roll(long firstIndex, SegmentPreallocator.Spare spare) throws IOException {
         if (frames.hasUnsynced()) {
             sync();
@@ -330,7 +331,7 @@ public final class BatchWriter {
 
         ActiveSegment next = open(path, header, encoded.capacity());
         if (header.predecessor().sequence() == former.sequence()) {
-            SealedSegmentCache.writeSidecar(disk, former, old.index(), options.notices());
+            SealedSegmentCache.writeIndexFile(disk, former, old.index(), options.notices());
         }
         List<SealedSegment> dead = chain.roll(former, next);
         moveTo(next, headerCrc, spare);
@@ -340,7 +341,7 @@ public final class BatchWriter {
 
     private void moveTo(ActiveSegment next, int headerCrc, SegmentPreallocator.Spare spare) {
         frames.moveTo(next, headerCrc);
-        room.moveTo(spare);
+        space.moveTo(spare);
     }
 
     private ActiveSegment open(Path path, SegmentHeader header, int length) throws IOException {
@@ -348,7 +349,7 @@ public final class BatchWriter {
         return new ActiveSegment(path, file, header, length, new SegmentIndex(header.before(), length));
     }
 
-    /** Makes the snapshot that was received the current one, and begins a new segment after it; then the others go. */
+    /** Installs the received snapshot, starts a new segment after it, and then deletes all other segments. */
     private void restart(SnapshotPoint point, SegmentPreallocator.Spare spare) throws IOException {
         snapshots.install(point);
         ActiveSegment old = chain.active();
@@ -373,36 +374,38 @@ public final class BatchWriter {
     }
 
     /**
-     * Drops segments that the current snapshot covers, oldest first.
+     * Deletes the segments that the current snapshot covers, oldest first.
      *
-     * @param upTo no entry after it is dropped
+     * @param upTo the last index that may be deleted
      */
     public void compact(long upTo) throws IOException {
         if (snapshots.isDamaged()) {
-            return; // an earlier one may take its place
+            return; // an older snapshot may replace it
         }
         List<SealedSegment> covered =
                 chain.dropUpTo(Math.min(upTo, snapshots.point().index()));
         if (covered.isEmpty()) {
             return;
         }
-        begunAfterBase();
+        trimToBase();
         drop(covered);
     }
 
-    /** Something is damaged that the current snapshot covers: no entry that it covers is given out any more, whether its segment can go or not. */
+    /**
+     * Stops serving all entries that the current snapshot covers, because some are corrupt. Their segments may remain.
+     */
     public void beginAfterSnapshot() {
         SnapshotPoint point = snapshots.point();
         boolean isInLog = point.index() > chain.base().index()
                 && point.index() <= end.index()
                 && runs.termAt(point.index()) == point.term();
         if (isInLog && !snapshots.isDamaged()) {
-            chain.giveUpTo(new LogEnd(point.index(), point.term(), point.timeMs()));
-            begunAfterBase();
+            chain.hideUpTo(new LogEnd(point.index(), point.term(), point.timeMs()));
+            trimToBase();
         }
     }
 
-    private void begunAfterBase() {
+    private void trimToBase() {
         commitIndex = Math.max(commitIndex, Math.min(snapshots.point().index(), end.index()));
         LogEnd base = chain.base();
         runs.beginAfter(base.index(), base.term());
@@ -410,21 +413,6 @@ public final class BatchWriter {
         if (inEffect != null) {
             configurations.headMap(inEffect, false).clear();
         }
-    }
-
-    /** Any thread. */
-    public LogScrubber scrub() {
-        return new LogScrubber(disk, chain, snapshots);
-    }
-
-    /** Any thread. */
-    public LiveRepair repair(CorruptLogException damage) throws CorruptLogException {
-        boolean isSealed = directory.equals(damage.file().getParent())
-                && !chain.active().path().equals(damage.file());
-        if (!isSealed) {
-            throw damage;
-        }
-        return new SealedSegmentRepair(disk, chain, sealedSegments, runs, damage.file());
     }
 
     private long group() {
@@ -445,9 +433,9 @@ public final class BatchWriter {
     }
 
     /**
-     * A segment gets its name when its header is durable: one that has a name is never half made.
+     * Writes and fsyncs a segment's header, then renames the file, so a named segment is never partially created.
      *
-     * @param header and any frames that it begins with
+     * @param header the header, and any initial frames
      */
     public static void nameSegment(
             Disk disk, Path directory, ByteBuffer header, SegmentPreallocator.Spare spare, Path path)
@@ -460,12 +448,12 @@ public final class BatchWriter {
         disk.syncDirectory(directory);
     }
 
-    /** Failing to is no harm: the next start does it. */
+    /** Deletes segments. A failure is harmless, because the next start deletes them. */
     private void drop(List<SealedSegment> dead) throws IOException {
         for (SealedSegment segment : dead) {
             sealedSegments.forget(segment);
             try {
-                disk.delete(segment.sidecar());
+                disk.delete(segment.indexFile());
                 disk.delete(segment.path());
             } catch (IOException e) {
                 options.notices()
@@ -476,21 +464,21 @@ public final class BatchWriter {
 
     private void prepareAhead() throws IOException {
         ActiveSegment active = chain.active();
-        spares.hurry(haste.isGreat());
+        spares.setWritesLarge(largeWrites.areWritesLarge());
         if (frames.position() > active.header().segmentBytes() / PREPARED_AFTER
-                || (room.isUnfilled() && !haste.isGreat())) {
+                || (space.isUnfilled() && !largeWrites.areWritesLarge())) {
             spares.prepareAhead();
         }
     }
 
-    /** Nothing was written for a while: the disk may be full before more is. */
+    /** Preallocates the reserved space when the log is idle, because the disk may fill up before the next write. */
     public void settle() throws IOException {
         ActiveSegment active = chain.active();
-        if (room.isUnfilled()) {
-            haste.rest();
+        if (space.isUnfilled()) {
+            largeWrites.reset();
             prepareAhead();
             long wanted = frames.position() + BatchLayout.reserveBytes(options.segmentBytes());
-            room.ensure(active.file().file(), active.header().segmentBytes(), frames.nextBlock(), wanted);
+            space.ensure(active.file().file(), active.header().segmentBytes(), frames.nextBlock(), wanted);
         }
     }
 
@@ -500,7 +488,7 @@ public final class BatchWriter {
         chain.active().file().release();
     }
 
-    /** The first segment of a new log, made ready under its name. */
+    /** Creates the first segment of a new log. */
     public static void createFirst(Disk disk, Path directory, long group, LogOptions options) throws IOException {
         SegmentPreallocator.Spare spare =
                 new SegmentPreallocator(disk, directory, options).take(options.segmentBytes());
@@ -515,7 +503,7 @@ public final class BatchWriter {
         nameSegment(disk, directory, header.encode(), spare, SegmentNames.log(directory, 1));
     }
 
-    /** The segment with which a log begins anew after a snapshot that is durable, made ready under its name. */
+    /** Creates the segment that resets the log to a durable snapshot. */
     public static void createAfter(
             Disk disk, Path directory, long group, LogOptions options, long sequence, SnapshotPoint point)
             throws IOException {

@@ -1,40 +1,43 @@
 package dev.pando.storage.wal.write;
 
-/** Whether the log gets much with each sync, of late. For the log writer. */
+/** Tracks whether recent fsyncs are large enough to skip zero-filling new segments. Used by the log writer thread. */
 final class LargeWriteDetector {
-    /** So many syncs are looked at together, or fewer if they have much for all of them. */
+    /** The number of fsyncs averaged. A window ends early once it has enough bytes to count as large. */
     private static final int WINDOW = 64;
 
-    /** It lasts until syncs have less than this part of much: each time that it ends a whole file is filled, which holds up the log. */
+    /**
+     * Writes count as large until they drop below 1/n of the threshold. This hysteresis matters because each switch
+     * back zero-fills a whole file, which stalls the log.
+     */
     private static final int UNTIL_SHARE = 3;
 
-    private final long muchBytes;
+    private final long thresholdBytes;
     private long bytes;
     private int syncs;
-    private boolean isGreat;
+    private boolean areWritesLarge;
 
-    LargeWriteDetector(long muchBytes) {
-        this.muchBytes = muchBytes;
+    LargeWriteDetector(long thresholdBytes) {
+        this.thresholdBytes = thresholdBytes;
     }
 
     void synced(long written) {
         bytes += written;
         syncs++;
-        if (syncs == WINDOW || bytes >= muchBytes * WINDOW) {
-            isGreat = bytes >= muchBytes * WINDOW / (isGreat ? UNTIL_SHARE : 1);
+        if (syncs == WINDOW || bytes >= thresholdBytes * WINDOW) {
+            areWritesLarge = bytes >= thresholdBytes * WINDOW / (areWritesLarge ? UNTIL_SHARE : 1);
             bytes = 0;
             syncs = 0;
         }
     }
 
-    /** Nothing comes any more. */
-    void rest() {
-        isGreat = false;
+    /** Resets the detector when the log is idle. */
+    void reset() {
+        areWritesLarge = false;
         bytes = 0;
         syncs = 0;
     }
 
-    boolean isGreat() {
-        return isGreat;
+    boolean areWritesLarge() {
+        return areWritesLarge;
     }
 }
