@@ -12,7 +12,7 @@
   <artifactId>pando</artifactId>
 
   <name>Pando</name>
-  <description>A replicated log whose clusters are grown rather than started: the API and its runtime.</description>
+  <description>The Pando API and runtime: a Raft replicated log and state machines, with dynamic membership.</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
   <artifactId>pando-recipes</artifactId>
 
   <name>Pando recipes</name>
-  <description>Ready state machines: a map, a counter, locks, a queue of work.</description>
+  <description>Ready-made replicated state machines: map, counter, lock, leader election and work queue.</description>
 
   <dependencies>
     <dependency>

@@ -1,4 +1,4 @@
-/** A replicated log whose clusters are grown rather than started. */
+/** A Raft replicated log and state machines. A cluster starts with one member and grows as others join. */
 @SuppressWarnings("module") // the testkit is built later
 module dev.pando {
     requires static com.fasterxml.jackson.databind;

@@ -1,9 +1,10 @@
 package dev.pando;
 
 /**
- * Where an appended payload stands. It is committed: durable on a majority, never lost, never replaced.
+ * The position of an appended payload in the log. The entry is committed: it is durable on a majority and is never lost
+ * or replaced.
  *
- * @param index its place in the log
- * @param term the term of the leader that appended it
+ * @param index the entry's log index
+ * @param term the term of the leader that appended the entry
  */
 public record Appended(long index, long term) {}

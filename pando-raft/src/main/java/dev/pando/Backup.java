@@ -3,12 +3,12 @@ package dev.pando;
 import dev.pando.core.membership.ClusterId;
 
 /**
- * What {@link PandoClient#backup} has written.
+ * A summary of the backup that {@link PandoClient#backup} wrote.
  *
- * @param cluster whose log it is
- * @param lastIndex of the last entry in it, from 1 on without gaps; all that was acknowledged before the backup began is
- *     among them
- * @param lastTerm that entry's term
- * @param bytes that were written
+ * @param cluster the cluster whose log was backed up
+ * @param lastIndex the index of the last entry. The backup holds every entry from 1 to this index, which includes all
+ *     entries acknowledged before the backup began
+ * @param lastTerm the term of the last entry
+ * @param bytes the number of bytes written
  */
 public record Backup(ClusterId cluster, long lastIndex, long lastTerm, long bytes) {}

@@ -4,49 +4,57 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A session of somebody who is no member, and speaks to this one by way of a server of the program's own, over HTTP for example. Whoever
- * has it numbers what it wants to be done, from 1 on without gaps, and may send the same number again, through any member: it takes effect
- * once, and has the same answer. {@link Member#openClientSession} opens one, {@link Member#clientSession} takes it up at another member.
+ * A deduplication session for an external caller that reaches a member through the application's own server, for
+ * example over HTTP. The caller gives its requests sequence numbers, starting at 1 without gaps. It may retry a
+ * sequence number through any member: the request takes effect once and returns the same result.
+ * {@link Member#openClientSession} opens a session, and {@link Member#clientSession} continues it on another member.
  *
- * <p>What has a later number waits until those before have come, from wherever. Answers are known for the latest {@link #REMEMBERED}
- * numbers. Futures complete on one of the member's threads: what follows on them must not block. All methods may be called by any thread.
+ * <p>A request waits until all requests with lower sequence numbers have arrived, through any member. Results are kept
+ * for the latest {@link #REMEMBERED} sequence numbers. Futures complete on one of the member's threads, so dependent
+ * actions must not block. All methods are thread-safe.
  *
- * <p>Programs in Java that can reach a member themselves are better off with a {@link PandoClient}.
+ * <p>Java applications that can connect to a member directly should use {@link PandoClient} instead.
  */
 public interface ClientSession {
-    /** For so many of its latest numbers it is known what came of them. */
+    /** The number of most recent sequence numbers whose results a session keeps. */
     int REMEMBERED = 1_024;
 
-    /** What it is taken up by at another member: letters, digits and a dash. */
+    /** Returns the id to pass to {@link Member#clientSession}. It consists of letters, digits and a dash. */
     String id();
 
     /**
-     * Keeps it from expiring.
+     * Renews the session so that it does not expire.
      *
-     * @return fails with an {@link OutcomeUnknownException} if the session is gone, or no leader answers in time
+     * @return a future that fails with {@link OutcomeUnknownException} if the session no longer exists or no leader
+     *     responds in time
      */
     CompletableFuture<Void> renew();
 
     /**
-     * Appends payloads under the numbers from {@code firstNumber} on, in order.
+     * Appends payloads in order, with consecutive sequence numbers starting at {@code firstNumber}.
      *
-     * @param payloads 1 to {@link #REMEMBERED}, each at most {@link RaftOptions#maxEntryBytes}; must not change until the future completes
-     * @return where each stands. Fails with
+     * @param payloads 1 to {@link #REMEMBERED} payloads of at most {@link RaftOptions#maxEntryBytes} each; must not be
+     *     modified until the future completes
+     * @return a future of each payload's position in the log. It fails with:
      *     <ul>
-     *       <li>{@link EntryTooLargeException} if one of them is too large: none is appended
-     *       <li>{@link NotDoneException} if it makes no sense here, since the log belongs to machines, for example
-     *       <li>{@link OutcomeUnknownException} if no answer came within {@link RaftOptions#appendTimeout}: the message says what was said
-     *           last. Send the same again, unless the session is gone
-     *       <li>{@link ClosedException} if the member is closed, also where it was sent before: ask another one
+     *       <li>{@link EntryTooLargeException} if any payload is too large; none is appended
+     *       <li>{@link NotDoneException} if the request is invalid, for example because state machines own the log
+     *       <li>{@link OutcomeUnknownException} if no response arrived within {@link RaftOptions#appendTimeout}; the
+     *           message includes the last error. Retry with the same sequence numbers, unless the session no longer
+     *           exists
+     *       <li>{@link ClosedException} if the member is closed, even if the request was already sent; retry on another
+     *           member
      *     </ul>
      */
     CompletableFuture<List<Appended>> append(long firstNumber, List<byte[]> payloads);
 
     /**
-     * A machine whose commands have the numbers of this session: the first that is submitted {@code firstNumber}, and so on. Errors of
-     * {@link Machine#submitAsync} are as of {@link #append}, and {@link CommandRejectedException}. Reads have no number, and are the member's.
+     * Returns a state machine handle whose commands use this session's sequence numbers: the first command submitted
+     * gets {@code firstNumber}, the next {@code firstNumber + 1}, and so on. {@link Machine#submitAsync} fails like
+     * {@link #append}, or with {@link CommandRejectedException}. Reads use no sequence number and are served by the
+     * member as usual.
      *
-     * @throws IllegalArgumentException if the machine was not registered
+     * @throws IllegalArgumentException if the state machine was not registered
      */
     <C, R> Machine<C, R> machine(MachineType<C, R> type, long firstNumber);
 }

@@ -1,6 +1,9 @@
 package dev.pando;
 
-/** The member, listener or client is closed; the operation was not begun. Where the member stopped by itself, the cause says why. */
+/**
+ * The member, listener or client is closed, so the operation was not started. If the member stopped on its own, the
+ * cause gives the reason.
+ */
 public final class ClosedException extends RaftException {
     private static final long serialVersionUID = 1L;
 

@@ -6,23 +6,27 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
 /**
- * Turns values into bytes and back. What is written is in the log and in snapshots: it has to be read by every later version of
- * the program. Called by several threads at once.
+ * Converts values to and from bytes. Encoded values are stored in the log and in snapshots, so every later version of
+ * the application must be able to decode them. Implementations must be thread-safe.
  */
 public interface Codec<T> {
 
-    /** The same value may give other bytes each time, as long as {@link #decode} gives an equal value back. */
+    /** Encodes a value. The bytes may differ between calls, as long as {@link #decode} returns an equal value. */
     byte[] encode(T value);
 
-    /** @throws IllegalArgumentException if {@link #encode} can't have written that */
+    /**
+     * Decodes a value.
+     *
+     * @throws IllegalArgumentException if the bytes are not valid output of {@link #encode}
+     */
     T decode(byte[] bytes);
 
     /**
-     * As {@link #decode(byte[])}, from the position of a buffer to its limit. Commands are decoded so when they are carried out: a codec
-     * that reads the buffer as it is spares a copy of each.
+     * Decodes the bytes between a buffer's position and its limit, like {@link #decode(byte[])}. Commands are decoded
+     * with this method when they are applied; override it to read the buffer directly and avoid one copy per command.
      *
-     * @param bytes read-only, and only until the command is carried out: after that the same buffer shows the next one. What is kept for
-     *     longer has to be copied
+     * @param bytes a read-only buffer that is valid only until the command has been applied, and is then reused for the
+     *     next command. Copy any data that must be kept longer
      */
     default T decode(ByteBuffer bytes) {
         byte[] copy = new byte[bytes.remaining()];
@@ -31,9 +35,10 @@ public interface Codec<T> {
     }
 
     /**
-     * Bytes as they stand in the log, not copied: for machines that take from a command what they need. A machine may keep the buffer, which
-     * then holds on to all entries that came with it; a copy doesn't. Of what is submitted, a buffer of a whole array is not copied
-     * either: nobody may change that.
+     * Returns a codec that exposes the bytes in the log without copying them, for state machines that read only the
+     * parts of a command that they need. A state machine may keep the buffer, but that retains the memory of all
+     * entries that arrived with it; a copy does not. A submitted buffer that spans a whole array is not copied either,
+     * so that array must not be modified.
      */
     static Codec<ByteBuffer> buffers() {
         return new Codec<>() {
@@ -59,7 +64,7 @@ public interface Codec<T> {
         };
     }
 
-    /** Bytes as they are; not copied: nobody may change them. */
+    /** Returns a codec that passes byte arrays through without copying them. The arrays must not be modified. */
     static Codec<byte[]> bytes() {
         return new Codec<>() {
             @Override
@@ -74,7 +79,7 @@ public interface Codec<T> {
         };
     }
 
-    /** Strings, in UTF-8. */
+    /** Returns a codec for strings, encoded as UTF-8. */
     static Codec<String> strings() {
         return new Codec<>() {
             @Override
@@ -92,13 +97,13 @@ public interface Codec<T> {
                 try {
                     return UTF_8.newDecoder().decode(bytes).toString();
                 } catch (CharacterCodingException e) {
-                    throw new IllegalArgumentException("These bytes are no UTF-8.", e);
+                    throw new IllegalArgumentException("The bytes are not valid UTF-8.", e);
                 }
             }
         };
     }
 
-    /** Whole numbers of 64 bits. */
+    /** Returns a codec for 64-bit integers. */
     static Codec<Long> longs() {
         return new Codec<>() {
             @Override
@@ -114,7 +119,8 @@ public interface Codec<T> {
             @Override
             public Long decode(ByteBuffer bytes) {
                 if (bytes.remaining() != Long.BYTES) {
-                    throw new IllegalArgumentException("A number has 8 bytes, not " + bytes.remaining() + ".");
+                    throw new IllegalArgumentException(
+                            "Expected 8 bytes for a long, but got " + bytes.remaining() + ".");
                 }
                 return bytes.getLong();
             }

@@ -2,18 +2,21 @@ package dev.pando;
 
 import java.util.random.RandomGenerator;
 
-/** What comes with a command, the same on every member. Valid while the command is carried out. */
+/** The deterministic context of a command, identical on every member. Valid only while the command is being applied. */
 public interface CommandContext {
 
-    /** Where the command stands in the log: rising, with gaps. */
+    /** Returns the command's log index. Indexes increase from command to command, possibly with gaps. */
     long index();
 
     /**
-     * Replicated time in milliseconds: never falls, goes on while somebody leads, and says nothing of the time of day. For
-     * expiry and the like.
+     * Returns the replicated time in milliseconds, for uses such as expiry. Replicated time never decreases, advances
+     * only while the cluster has a leader, and is unrelated to wall-clock time.
      */
     long timeMs();
 
-    /** Random numbers of this command's own; whoever knows the log can tell them: nothing for secrets. */
+    /**
+     * Returns a random generator for this command. Anyone who knows the log can predict its output, so do not use it
+     * for secrets.
+     */
     RandomGenerator random();
 }

@@ -1,13 +1,13 @@
 package dev.pando;
 
 /**
- * A machine has refused a command: the outcome of the command, on every member, and no failure of anything. Thrown by
- * {@link StateMachine#apply}, and to whoever submitted the command.
+ * A state machine rejected a command. This is the command's regular result on every member, not a failure.
+ * {@link StateMachine#apply} throws it, and the caller that submitted the command receives it.
  */
 public final class CommandRejectedException extends RaftException {
     private static final long serialVersionUID = 1L;
 
-    /** @param reason the same on every member */
+    /** @param reason why the command was rejected; must be the same on every member */
     public CommandRejectedException(String reason) {
         super(reason, false);
     }

@@ -2,43 +2,48 @@ package dev.pando;
 
 import java.time.Duration;
 
-/** When the library takes a snapshot of a member's machines and drops what it covers from the log. */
+/** Decides when a member takes a snapshot of its state machines and compacts the log that the snapshot covers. */
 @FunctionalInterface
 public interface CompactionPolicy {
 
     /**
-     * What a policy decides by.
+     * The inputs to a compaction decision.
      *
-     * @param logBytes of entries applied since the current snapshot
-     * @param entries as many as these
-     * @param snapshotBytes of the current snapshot on disk, 0 if there is none
-     * @param age since the member has taken or got the current snapshot, or has started
+     * @param logBytes the size of the entries applied since the current snapshot
+     * @param entries the number of entries applied since the current snapshot
+     * @param snapshotBytes the size of the current snapshot on disk, or 0 if there is none
+     * @param age the time since the member took or received the current snapshot, or since it started
      */
     record Situation(long logBytes, long entries, long snapshotBytes, Duration age) {}
 
     /**
-     * Whether it is time for a snapshot. Called by the machines' thread, where there are entries that none covers: after commands were
-     * carried out, and once a second.
+     * Returns whether to take a snapshot now. Called on the state machine thread after commands are applied and once
+     * per second, but only if there are entries that no snapshot covers.
      */
     boolean isDue(Situation situation);
 
     /**
-     * When the log since the snapshot is as large as the snapshot itself, and {@code minBytes} at least: so that writing
-     * snapshots costs no more than writing the log, and the disk holds a few times as much as the state.
+     * Returns a policy that compacts when the log written since the last snapshot is at least as large as that snapshot
+     * and at least {@code minBytes}. Writing snapshots then costs no more than writing the log, and disk usage stays
+     * within a few times the size of the state.
      */
     static CompactionPolicy bySize(long minBytes) {
         if (minBytes < 1) {
-            throw new IllegalArgumentException("A log is compacted after 1 byte or more, not " + minBytes + ".");
+            throw new IllegalArgumentException(
+                    "The compaction threshold must be at least 1 byte, but was " + minBytes + ".");
         }
         return situation -> situation.logBytes() >= Math.max(minBytes, situation.snapshotBytes());
     }
 
-    /** Also when the current snapshot is that old, and there is something that it does not cover. */
+    /**
+     * Returns a policy that also compacts when the current snapshot reaches the given age and there are entries that it
+     * does not cover.
+     */
     default CompactionPolicy orAfter(Duration age) {
         return situation -> isDue(situation) || situation.age().compareTo(age) >= 0;
     }
 
-    /** Never: the log grows without end. */
+    /** Returns a policy that never compacts, so the log grows without bound. */
     static CompactionPolicy never() {
         return situation -> false;
     }

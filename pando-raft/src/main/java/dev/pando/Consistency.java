@@ -1,28 +1,29 @@
 package dev.pando;
 
-/** How fresh a read is. */
+/** The consistency level of a read. */
 public enum Consistency {
     /**
-     * Linearizable: sees whatever was answered to anybody before the read began (read index, §6.4). Costs a round of heartbeats
-     * from the leader, which reads that come together share. The default.
+     * A linearizable read, the default: it sees every operation that completed before the read began (ReadIndex, §6.4).
+     * Costs one round of heartbeats from the leader, which concurrent reads share.
      */
     LINEARIZABLE,
     /**
-     * As {@link #LINEARIZABLE}, as long as clocks can be relied on: after a quorum has confirmed that it leads, the leader answers
-     * for nearly an {@link RaftOptions#electionTimeout} without asking anybody, since nobody of that quorum gives a vote
-     * meanwhile (lease, §6.4.1). Costs one message to the leader and its answer, nothing on the leader itself; now and then a
-     * round of heartbeats, which few reads have to wait for.
+     * A lease read: as consistent as {@link #LINEARIZABLE}, provided that clocks are reliable (§6.4.1). After a quorum
+     * confirms its leadership, the leader serves reads for almost one {@link RaftOptions#electionTimeout} without
+     * contacting other members, because no member of that quorum grants a vote during that time. Costs one round trip
+     * to the leader, or none on the leader itself. An occasional round of heartbeats renews the lease, and few reads
+     * wait for it.
      *
-     * <p>It assumes that all members have the same {@code electionTimeout}, also while that is changed, and that their monotonic clocks
-     * ({@link System#nanoTime}) differ in rate by less than a tenth. Wall clocks don't matter, nor does how long a process or a
-     * message is held up. A machine that is suspended, or moved or restored as an image of a running virtual machine, may have a
-     * clock that stood still meanwhile: where that happens to a leader, reads of this kind may be stale by as long. Use
-     * {@code LINEARIZABLE} there.
+     * <p>Lease reads assume that all members have the same {@code electionTimeout}, even while that setting is being
+     * changed, and that the rates of their monotonic clocks ({@link System#nanoTime}) differ by less than 10%. Wall
+     * clocks, process pauses and message delays do not matter. However, the clock may stop while a host is suspended,
+     * or while a running virtual machine is migrated or restored from an image. If that happens to a leader, lease
+     * reads may be stale by the time that the clock was stopped. Use {@code LINEARIZABLE} in such environments.
      */
     LEASE,
     /**
-     * What this member has applied: never waits, and works without a leader; may be stale by any amount. Reads of one machine
-     * of one member never go back in time as long as the member runs.
+     * A read of the state that this member has applied. It never waits and works without a leader, but may be
+     * arbitrarily stale. Reads of one state machine on one member are monotonic while that member runs.
      */
     LOCAL
 }

@@ -5,30 +5,32 @@ import dev.pando.core.entry.LogEntry;
 import java.nio.ByteBuffer;
 
 /**
- * A committed entry of the log. Immutable; equal to another if all its bytes are.
+ * A committed log entry. Entries are immutable, and equal if all their bytes are equal.
  *
- * @param encoded the entry as it stands in the log of every member
+ * @param encoded the entry as it is stored in every member's log
  */
 public record Entry(LogEntry encoded) {
 
-    /** What an entry is for. */
+    /** The type of an entry. */
     public enum Kind {
-        /** A payload that somebody appended. */
+        /** A payload appended by the application. */
         DATA,
-        /** A change of the roster. */
+        /** A membership change. */
         CONFIG,
-        /** A leader began its term; or, where it has a {@link #session}, that was renewed by a client with nothing to append. */
+        /**
+         * The start of a leader's term or, if the entry has a {@link #session}, a session renewal by an idle client.
+         */
         NOOP,
-        /** A session was opened. */
+        /** The opening of a session. */
         SESSION
     }
 
-    /** Its place in the log, from 1, without gaps. */
+    /** Returns the entry's log index. Indexes start at 1 and have no gaps. */
     public long index() {
         return encoded.index();
     }
 
-    /** The term of the leader that appended it. */
+    /** Returns the term of the leader that appended the entry. */
     public long term() {
         return encoded.term();
     }
@@ -37,32 +39,39 @@ public record Entry(LogEntry encoded) {
         return kindOf(encoded.kind());
     }
 
-    /** A copy of what was appended; for other kinds than data, of what stands in their place. */
+    /**
+     * Returns a copy of the appended payload or, for kinds other than {@link Kind#DATA}, of the entry's internal data.
+     */
     public byte[] payload() {
         return encoded.payload();
     }
 
-    /** Replicated time in milliseconds: the same on every member, never falling, not a wall clock's. */
+    /**
+     * Returns the entry's replicated time in milliseconds. It is the same on every member, never decreases, and is not
+     * wall-clock time.
+     */
     public long timeMs() {
         return encoded.timeMs();
     }
 
-    /** The session it was appended in; 0 for entries of none. */
+    /** Returns the id of the session in which the entry was appended, or 0 if there is none. */
     public long session() {
         return encoded.session();
     }
 
-    /** Its number within the session, from 1 without gaps; 0 for entries of none. */
+    /** Returns the entry's sequence number in its session, starting at 1 without gaps, or 0 if it has no session. */
     public long sequence() {
         return encoded.sequence();
     }
 
-    /** The {@linkplain MachineType#id number} of the machine that it is a command for; 0 if it is for none. */
+    /**
+     * Returns the {@linkplain MachineType#id id} of the state machine that this entry is a command for, or 0 if none.
+     */
     public int machine() {
         return encoded.machine();
     }
 
-    /** The whole encoded entry, read-only: the same bytes on every member. */
+    /** Returns a read-only view of the whole encoded entry. The bytes are the same on every member. */
     public ByteBuffer record() {
         return encoded.record();
     }

@@ -1,6 +1,9 @@
 package dev.pando;
 
-/** A payload is larger than the bound that the cluster's members agree on. Split it, or raise the bound on all members. */
+/**
+ * A payload exceeds the cluster's maximum entry size. Split the payload, or raise {@link RaftOptions#maxEntryBytes} on
+ * all members.
+ */
 public final class EntryTooLargeException extends RaftException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,6 @@
 package dev.pando;
 
-/** The thread was interrupted while it waited, and still is. Nothing was lost; call again. */
+/** The thread was interrupted while waiting, and its interrupt status stays set. Nothing was lost; retrying is safe. */
 public final class InterruptedOperationException extends RaftException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,8 @@
 package dev.pando;
 
-/** The data directory can't be used as asked: the message says what is wrong and what to do. It was not changed. */
+/**
+ * The data directory cannot be used as requested, and was not modified. The message gives the problem and the remedy.
+ */
 public final class InvalidDataException extends RaftException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,9 @@
 package dev.pando;
 
-/** The member could not join within its time limit, or was refused. Joining again with the same data directory does no harm. */
+/**
+ * The member could not join within the join timeout, or the cluster rejected it. Retrying with the same data directory
+ * is safe.
+ */
 public final class JoinException extends RaftException {
     private static final long serialVersionUID = 1L;
 

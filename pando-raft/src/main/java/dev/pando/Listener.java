@@ -5,27 +5,32 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * Committed entries, in order. For one consumer thread; {@link #close} may be called by any.
+ * A blocking stream of committed entries, in log order. Only one thread may consume it; any thread may call
+ * {@link #close}.
  */
 public interface Listener extends Iterable<Entry>, AutoCloseable {
 
     /**
-     * Waits for the next entry.
+     * Waits for the next entry and returns it.
      *
-     * @throws CompactedException if the next entry was dropped, and a snapshot takes its place
-     * @throws ClosedException if the listener or its member is closed; the member's cause is its cause
-     * @throws InterruptedOperationException if the thread is interrupted; it still is, then. No entry is lost
+     * @throws CompactedException if the next entry was compacted and replaced by a snapshot
+     * @throws ClosedException if the listener or its member is closed; if the member failed, that failure is the cause
+     * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set); no entry is
+     *     lost
      */
     Entry next();
 
-    /** Waits for the next entry, up to a time. Empty if none came; errors as {@link #next}. */
+    /** Waits up to the timeout for the next entry, and returns empty if none arrives. Throws like {@link #next}. */
     Optional<Entry> poll(Duration timeout);
 
-    /** Waits in {@code next}; has no next when the listener was closed, and throws as {@link #next} otherwise. */
+    /**
+     * Returns an iterator that blocks until an entry is available. The iteration ends when the listener is closed;
+     * other errors are thrown as by {@link #next}.
+     */
     @Override
     Iterator<Entry> iterator();
 
-    /** Ends it. What was buffered is dropped. */
+    /** Closes the listener and discards buffered entries. */
     @Override
     void close();
 }

@@ -8,120 +8,134 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 
 /**
- * The replicated log, as one member has it. Appending works on any member: a follower forwards to the leader, and
- * goes on trying through changes of leader. Each payload takes effect once, however often it had to be sent. All
- * methods may be called by any thread.
+ * The replicated log, accessed through one member. Any member accepts appends: a follower forwards them to the leader
+ * and retries across leader changes. Each payload takes effect once, however often it is retried. All methods are
+ * thread-safe.
  *
- * <p>Payloads appended by one thread, one after the other, stand in the log in that order. So do those given to
- * {@code appendAsync} by one thread without waiting.
+ * <p>Payloads that one thread appends appear in the log in call order. This also holds for {@code appendAsync} calls
+ * that do not wait for each other.
  */
 public interface Log {
 
-    /** The last index in this member's log; what is above {@link #committed} may still be replaced. */
+    /** Returns the last index in this member's log. Entries after {@link #committed} may still be replaced. */
     long head();
 
-    /** Up to where the log is known to be committed. Never falls while the member runs. */
+    /** Returns the highest index known to be committed. It never decreases while the member runs. */
     long committed();
 
     /**
-     * How often this member has synced its log to disk since it was started. What comes together is synced together, so that where
-     * there is much to do this grows more slowly than the log.
+     * Returns how many times this member has fsynced its log since it started. Concurrent appends share an fsync, so
+     * under load this count grows more slowly than the log.
      */
     long syncs();
 
-    /** The largest payload, in bytes: as the members agree, by {@link RaftOptions#maxEntryBytes}. */
+    /** Returns the maximum payload size in bytes, which all members set with {@link RaftOptions#maxEntryBytes}. */
     int maxEntryBytes();
 
     /**
      * Appends a payload and waits until it is committed.
      *
-     * @param payload 0 bytes or more, at most {@link RaftOptions#maxEntryBytes}; must not change until this returns, and
-     *     never if the outcome is unknown: it may still be sent
-     * @throws EntryTooLargeException if it is larger; not appended
-     * @throws OutcomeUnknownException if it was sent and no answer came within {@link RaftOptions#appendTimeout}, or
-     *     the member was closed, or the thread interrupted (it still is, then): it may yet be committed, once
-     * @throws NotDoneException if the same happened before it was sent: it will not be
-     * @throws ClosedException if the member is closed; not appended
+     * @param payload 0 to {@link RaftOptions#maxEntryBytes} bytes. Must not be modified until this method returns, or
+     *     ever if the outcome is unknown, because it may still be sent
+     * @throws EntryTooLargeException if the payload is too large; it was not appended
+     * @throws OutcomeUnknownException if, after the payload was sent, no response arrives within
+     *     {@link RaftOptions#appendTimeout}, the member is closed, or the thread is interrupted (its interrupt status
+     *     stays set). The payload may still be committed, at most once
+     * @throws NotDoneException if one of those happens before the payload was sent; it will not be appended
+     * @throws ClosedException if the member is already closed; the payload was not appended
      */
     Appended append(byte[] payload);
 
-    /** As {@link #append(byte[])}, with a time limit of its own. */
+    /** Like {@link #append(byte[])}, with the given timeout. */
     Appended append(byte[] payload, Duration timeout);
 
     /**
-     * Appends several payloads, in order, and waits until all are committed. They need not be next to each other in
-     * the log. An error says nothing of which of them are.
+     * Appends several payloads in order and waits until all are committed. Other entries may be interleaved with them.
+     * If this method throws, any number of the payloads may have been committed.
      *
-     * @return where each stands, in the same order
+     * @return the position of each payload, in the same order
      */
     List<Appended> appendAll(List<byte[]> payloads);
 
     /**
-     * Appends without waiting. The future completes on one of this member's threads: what follows on it must not
-     * block. Cancelling it withdraws the payload if it was not yet sent, and only stops waiting otherwise.
+     * Appends a payload asynchronously. The future completes on one of the member's threads, so dependent actions must
+     * not block. Cancelling the future withdraws the payload if it has not been sent yet; otherwise it only stops the
+     * wait.
      *
-     * <p>When more than {@link RaftOptions#maxPendingBytes} are pending the future has failed already, with
-     * {@link OverloadedException}; the blocking methods wait for room instead.
+     * <p>If more than {@link RaftOptions#maxPendingBytes} are pending, the future fails immediately with
+     * {@link OverloadedException}. The blocking methods wait for capacity instead.
      *
-     * @param payload must not change until the future completes, and never if its outcome is unknown, or you have ended it yourself: it may still be
-     *     sent
+     * @param payload must not be modified until the future completes, or ever if the outcome is unknown or the caller
+     *     completed or cancelled the future, because it may still be sent
      */
     CompletableFuture<Appended> appendAsync(byte[] payload);
 
     /**
-     * Takes a snapshot, and drops what it covers from this member's log, as far as that goes easily; serving goes on. Each
-     * member compacts its own log (§5.1). The snapshot is durable before anything is dropped. Waits until that is done.
+     * Takes a snapshot and deletes the whole log segments that it covers from this member's log, and waits until both
+     * are done. A leader may keep entries that a follower still needs. Appends and reads continue. Each member compacts
+     * its own log (§5.1). The snapshot is durable before anything is deleted.
      *
-     * <p>May be called by several threads: an older snapshot never replaces a newer one, which then is kept as if this one had
-     * been taken before it.
+     * <p>Several threads may call this method. An older snapshot never replaces a newer one: the newer one is kept, as
+     * if the older one had been taken first.
      *
-     * @param until the last entry whose effects are in the events: one that this member has applied
-     * @param events whatever the consumer needs to get where it was after {@code until}, without the entries up to there;
-     *     gone through once, on one of this member's threads, while the consumer goes on. None of them may have more than 64 MiB
-     * @throws IllegalArgumentException if {@code until} was not applied here yet; nothing has changed
-     * @throws NotDoneException if there is no room for the snapshot; nothing has changed
-     * @throws OutcomeUnknownException if the thread was interrupted while it waited: it goes on by itself
-     * @throws ClosedException if the member is closed, or stops meanwhile: the former snapshot counts, or this one
-     * @throws RuntimeException whatever going through the events throws; nothing has changed
+     * @param until the index of the last entry whose effects the events include; this member must have applied it
+     * @param events the records from which a consumer can rebuild its state as of {@code until}, without the entries up
+     *     to that index. They are iterated once, on one of this member's threads, while the consumer keeps running.
+     *     Each may be at most 64 MiB
+     * @throws IllegalArgumentException if this member has not applied {@code until} yet; nothing has changed
+     * @throws NotDoneException if there is no disk space for the snapshot; nothing has changed
+     * @throws OutcomeUnknownException if the thread is interrupted while waiting; compaction continues in the
+     *     background
+     * @throws ClosedException if the member is closed or stops during the call; either the previous snapshot or the new
+     *     one is current
+     * @throws RuntimeException if iterating the events throws it; nothing has changed
      */
     void compact(long until, Iterable<byte[]> events);
 
-    /** As {@link #compact} without waiting. The future completes on one of this member's threads: what follows must not block. */
+    /**
+     * Asynchronous form of {@link #compact}. The future completes on one of the member's threads, so dependent actions
+     * must not block.
+     */
     CompletableFuture<Void> compactAsync(long until, Iterable<byte[]> events);
 
     /**
-     * The current snapshot of this member: what it compacted last, or got from another one that had dropped what this one
-     * needed. To be closed.
+     * Opens this member's current snapshot: the one that it took last, or one that it received from a member that had
+     * compacted entries it needed. The caller must close the snapshot.
      *
-     * @return empty if nothing was compacted yet
-     * @throws StorageFailedException if it can't be read. If it is damaged another one takes its place: call again after the next {@link
-     *     Member#onEvent event} {@link MemberEvent.Kind#MENDED MENDED} or {@link MemberEvent.Kind#SNAPSHOT_RECEIVED SNAPSHOT_RECEIVED}. Where no other member
-     *     has one of use, the next start of this one fetches what is missing
+     * @return the snapshot, or empty if the log was never compacted
+     * @throws StorageFailedException if the snapshot cannot be read. A corrupt snapshot is replaced automatically:
+     *     retry after the next {@link MemberEvent.Kind#MENDED MENDED} or {@link MemberEvent.Kind#SNAPSHOT_RECEIVED
+     *     SNAPSHOT_RECEIVED} {@link Member#onEvent event}. If no other member has a usable snapshot, this member
+     *     fetches the missing data at its next start
      */
     Optional<Snapshot> snapshot();
 
-    /** The current snapshot, and the entries after it, with a buffer of 1 MiB; errors as {@link #snapshot()}. To be closed. */
+    /**
+     * Returns the current snapshot and a listener, with a 1 MiB buffer, for the entries after it. The caller must close
+     * the result. Throws like {@link #snapshot()}.
+     */
     Replay listenFromSnapshot();
 
-    /** {@link #listen(long, int)} with a buffer of 1 MiB. */
+    /** Like {@link #listen(long, int)}, with a 1 MiB buffer. */
     Listener listen(long fromIndex);
 
     /**
-     * Committed entries in order, each once, without gaps: of all kinds, so that indexes have no holes. Goes on through
-     * changes of leader. A consumer that stops and starts again gives the index after the last one that it has dealt
-     * with. Where that was compacted, or is before the listener comes to it, it ends with {@link CompactedException}, which
-     * names the snapshot.
+     * Returns a listener that delivers each committed entry once, in order, and continues across leader changes. It
+     * delivers entries of every kind, so indexes have no gaps. To resume after a restart, pass the index after the last
+     * entry that was processed. If an entry is compacted before the listener reaches it, the listener ends with a
+     * {@link CompactedException} that identifies the snapshot.
      *
-     * @param fromIndex the first, from 1; may be ahead of the log
-     * @param bufferBytes of entries kept ready for a consumer that is slower than the log: 1 or more. A full buffer
-     *     holds up nothing but itself
+     * @param fromIndex the first index to deliver, 1 or more; may be beyond the end of the log
+     * @param bufferBytes how many bytes of entries to buffer for a slow consumer, 1 or more. A full buffer delays only
+     *     this listener
      */
     Listener listen(long fromIndex, int bufferBytes);
 
     /**
-     * The same as a publisher: each subscriber starts at {@code fromIndex}, and gets as much as it requests.
+     * Returns a publisher of the entries that {@link #listen(long)} would deliver. Each subscriber starts at
+     * {@code fromIndex} and receives as many entries as it requests.
      *
-     * @param executor runs the subscriber's code, one signal at a time
+     * @param executor runs the subscriber's methods, one signal at a time
      */
     Flow.Publisher<Entry> publisher(long fromIndex, Executor executor);
 }

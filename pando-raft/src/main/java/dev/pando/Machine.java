@@ -4,54 +4,58 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A replicated state machine, as one member has it. Each command takes effect once, on all members, however often it had to be
- * sent. All methods may be called by any thread.
+ * A handle for submitting commands to a replicated state machine, and reading from it, through one member. Each command
+ * takes effect once on every member, however often it is retried. All methods are thread-safe.
  *
- * <p>Commands submitted by one thread, one after the other, take effect in that order; so do those given to {@code submitAsync}
- * by one thread without waiting.
+ * <p>Commands that one thread submits take effect in call order. This also holds for {@code submitAsync} calls that do
+ * not wait for each other.
  */
 public interface Machine<C, R> {
 
     MachineType<C, R> type();
 
     /**
-     * Submits a command, and waits for its result. When this returns, this member has applied it.
+     * Submits a command and waits for its result. When this method returns, this member has applied the command.
      *
-     * @throws CommandRejectedException if the machine has refused it: nothing has changed
-     * @throws EntryTooLargeException if it is larger than {@link RaftOptions#maxEntryBytes}; not submitted
-     * @throws OutcomeUnknownException if it was sent and no answer came within {@link RaftOptions#appendTimeout}, or the
-     *     member was closed, or the thread interrupted (it still is, then): it may yet take effect, once. Also where it has
-     *     taken effect, and its result is lost since a snapshot took its place
-     * @throws NotDoneException if the same happened before it was sent: it will not take effect
-     * @throws MachineHaltedException if the member's machines have stopped: it is in the log, and takes effect when they go on
-     * @throws ClosedException if the member is closed; not submitted
+     * @throws CommandRejectedException if the state machine rejected the command; nothing has changed
+     * @throws EntryTooLargeException if the command exceeds {@link RaftOptions#maxEntryBytes}; it was not submitted
+     * @throws OutcomeUnknownException if, after the command was sent, no response arrives within
+     *     {@link RaftOptions#appendTimeout}, the member is closed, or the thread is interrupted (its interrupt status
+     *     stays set). The command may still take effect, at most once. Also thrown if the command took effect but its
+     *     result was lost because a snapshot replaced the entry
+     * @throws NotDoneException if the timeout, close or interrupt happens before the command was sent; it will not take
+     *     effect
+     * @throws MachineHaltedException if this member's state machines have halted; the command is in the log and takes
+     *     effect when they resume
+     * @throws ClosedException if the member is already closed; the command was not submitted
      */
     R submit(C command);
 
-    /** As {@link #submit(Object)}, with a time limit of its own. */
+    /** Like {@link #submit(Object)}, with the given timeout. */
     R submit(C command, Duration timeout);
 
     /**
-     * Submits without waiting. The future completes on one of this member's threads: what follows on it must not block.
-     * Cancelling it withdraws the command if it was not yet sent, and only stops waiting otherwise. When more than
-     * {@link RaftOptions#maxPendingBytes} are pending it has failed already, with {@link OverloadedException}.
+     * Submits a command asynchronously. The future completes on one of the member's threads, so dependent actions must
+     * not block. Cancelling the future withdraws the command if it has not been sent yet; otherwise it only stops the
+     * wait. If more than {@link RaftOptions#maxPendingBytes} are pending, the future fails immediately with
+     * {@link OverloadedException}.
      */
     CompletableFuture<R> submitAsync(C command);
 
     /**
-     * Reads, linearizably, and waits for the result.
+     * Performs a linearizable read and waits for the result.
      *
-     * @throws NoLeaderException if no leader could confirm within {@link RaftOptions#appendTimeout} that nothing newer was
-     *     committed, or this member did not get there
-     * @throws MachineHaltedException if the member's machines have stopped before what the read has to see
-     * @throws InterruptedOperationException if the thread was interrupted
+     * @throws NoLeaderException if, within {@link RaftOptions#appendTimeout}, no leader confirmed the latest commit
+     *     index or this member did not apply the log up to it
+     * @throws MachineHaltedException if this member's state machines halted before the index that the read must see
+     * @throws InterruptedOperationException if the thread is interrupted
      * @throws ClosedException if the member is closed
      */
     R read(C query);
 
-    /** Reads, and waits for the result; errors as {@link #read(Object)}. */
+    /** Reads at the given consistency level and waits for the result. Throws like {@link #read(Object)}. */
     R read(C query, Consistency consistency);
 
-    /** Reads without waiting, and without a time limit. The future completes on one of this member's threads. */
+    /** Reads asynchronously, with no timeout. The future completes on one of this member's threads. */
     CompletableFuture<R> readAsync(C query, Consistency consistency);
 }

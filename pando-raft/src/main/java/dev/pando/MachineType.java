@@ -5,30 +5,33 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * Which machine is meant, and how its commands and results are written: shared by those who register it, submit to it, and
- * read from it. Usually a constant next to the machine.
+ * Identifies a state machine and defines how its commands and results are encoded. The code that registers the state
+ * machine and the code that uses it share one instance, usually a constant next to the state machine class.
  *
- * @param name the same on every member, for good: it is in snapshots; 1 to 100 characters
- * @param commands codec of commands and queries
- * @param results codec of results
+ * @param name 1 to 100 characters. Must be the same on every member and must never change, because snapshots store it
+ * @param commands the codec for commands and queries
+ * @param results the codec for results
  */
 public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results) {
     private static final int MAX_NAME = 100;
     private static final int IDS = 0xffff;
 
-    /** Of the library's own machine. */
+    /** The id reserved for Pando's built-in state machine. */
     static final int OPERATOR_ID = id("pando/operator");
 
     public MachineType {
         if (name.isBlank() || name.length() > MAX_NAME) {
             throw new IllegalArgumentException(
-                    "A machine's name has 1 to " + MAX_NAME + " characters: '" + name + "'.");
+                    "A state machine name must have 1 to " + MAX_NAME + " characters, but was '" + name + "'.");
         }
         Objects.requireNonNull(commands);
         Objects.requireNonNull(results);
     }
 
-    /** What its commands carry in the log: 1 to 65,535, made of the name. No two machines of a member may have the same. */
+    /**
+     * Returns the id that marks this state machine's commands in the log: 1 to 65,535, derived from the name. The state
+     * machines of a member must have distinct ids.
+     */
     public int id() {
         return id(name);
     }

@@ -1,10 +1,10 @@
 package dev.pando;
 
 /**
- * How a member's machines are doing.
+ * The status of a member's state machines.
  *
- * @param appliedIndex up to where they have carried out the log
- * @param haltedIndex the entry that one of them could not carry out, so that nothing after it is; 0 where all is well
- * @param trouble what has stopped them; empty where all is well
+ * @param appliedIndex the last index that the state machines have applied
+ * @param haltedIndex the index of the entry that failed to apply and blocks all later entries, or 0 if not halted
+ * @param trouble the reason for the halt, or empty if not halted
  */
 public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble) {}

@@ -6,16 +6,16 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** One member of a cluster, in this process. All methods may be called by any thread. */
+/** A cluster member running in this process. All methods are thread-safe. */
 public interface Member extends AutoCloseable {
 
-    /** This member. */
+    /** Returns this member's id and address. */
     Peer self();
 
-    /** The term and its leader, as known here. */
+    /** Returns the current term and its leader, as known to this member. */
     Term term();
 
-    /** Who belongs to the cluster, as known here; the latest, perhaps not yet committed. */
+    /** Returns the latest cluster membership known to this member, which may not be committed yet. */
     Roster roster();
 
     Log log();
@@ -23,188 +23,199 @@ public interface Member extends AutoCloseable {
     Sync sync();
 
     /**
-     * A machine of this member.
+     * Returns a handle to one of this member's state machines.
      *
-     * @param type as it was registered with {@link RaftOptions#machine}
-     * @throws IllegalArgumentException if it was not
+     * @param type the type registered with {@link RaftOptions#machine}
+     * @throws IllegalArgumentException if the type was not registered
      */
     <C, R> Machine<C, R> machine(MachineType<C, R> type);
 
     /**
-     * Opens a session for somebody who speaks to this member by way of a server of the program's own.
+     * Opens a session for an external caller that reaches this member through the application's own server.
      *
-     * @param timeToLive of the cluster's own time, after which it expires if nothing was heard of it: 1 s to 24 h, otherwise what is nearer
-     * @return fails with a {@link NoLeaderException} if none could open it within {@link RaftOptions#appendTimeout}; it will expire, then
+     * @param timeToLive how long the session may be idle before it expires, in replicated time; clamped to between 1 s
+     *     and 24 h
+     * @return a future that fails with {@link NoLeaderException} if no leader opened the session within
+     *     {@link RaftOptions#appendTimeout}. If the session is opened after all, it expires unused
      */
     CompletableFuture<ClientSession> openClientSession(Duration timeToLive);
 
     /**
-     * Takes up a session that was opened at this member or another. Asks nobody: whether it is there is found out when it is used.
+     * Returns a handle to a session that was opened on any member. This call is local: whether the session still exists
+     * is checked when it is used.
      *
-     * @param id of {@link ClientSession#id}
-     * @throws IllegalArgumentException if it is none
+     * @param id the value of {@link ClientSession#id}
+     * @throws IllegalArgumentException if the id is malformed
      */
     ClientSession clientSession(String id);
 
     /**
-     * Has the machines of all members skip a command that has halted them: it takes effect nowhere, and is refused where it is sent
-     * again. For an operator who has seen why, where every member stops there; refused unless the leader's machines are halted
-     * there, too. A member that could carry it out, and did so, differs from the others, and its machines halt in turn: replace it
-     * by a new one. Waits until the machines of this member are past it.
+     * Makes the state machines of all members skip the command that halted them, and waits until this member's state
+     * machines are past it. The command takes effect nowhere and is rejected if it is retried.
      *
-     * @param index where they are halted: {@link MachinesStatus#haltedIndex}
-     * @throws IllegalArgumentException if the machines of this member are not halted there; nothing has changed
-     * @throws MachineHaltedException if they halt again on the way
-     * @throws OutcomeUnknownException if no answer came in time, or the member was closed, or the thread interrupted: it may be
-     *     skipped. Call it again if they are still halted
-     * @throws NotDoneException if the leader's machines are not halted there, or nobody leads, or the member was closed before it
-     *     was sent: it is not skipped
+     * <p>This is for an operator who has diagnosed a command that halts every member. The request is rejected unless
+     * the leader is halted at the same index. A member that did apply the command has diverged from the others, so its
+     * state machines then halt; replace it with a new member.
+     *
+     * @param index the index of the command, from {@link MachinesStatus#haltedIndex}
+     * @throws IllegalArgumentException if this member is not halted at that index; nothing has changed
+     * @throws MachineHaltedException if the state machines halt again during the call
+     * @throws OutcomeUnknownException if no response arrives in time, the member is closed, or the thread is
+     *     interrupted. The command may have been skipped; retry if the state machines are still halted
+     * @throws NotDoneException if the leader is not halted at that index, there is no leader, or the member was closed
+     *     before the request was sent; the command was not skipped
      */
     void skip(long index);
 
-    /** As {@link #skip}, without waiting. */
+    /** Asynchronous form of {@link #skip}. */
     CompletableFuture<Void> skipAsync(long index);
 
-    /** How this member and, as far as it knows, the others are doing. Costs nothing; asks nobody. */
+    /** Returns the status of this member and what it knows of the others. This call is cheap and sends no request. */
     Status status();
 
     /**
-     * How the cluster is doing: this member asks the leader, which alone knows how far the others are.
-     * Where no leader answers within an election timeout, it is what {@link #status()} says.
+     * Requests the cluster's status from the leader, the only member that knows every member's progress. Falls back to
+     * {@link #status()} if no leader responds within an election timeout.
      */
     CompletableFuture<Status> clusterStatus();
 
-    /** Calls back with each new term and leader, on one of this member's threads, beginning with the present one. */
+    /**
+     * Calls the consumer with the current term and leader, and then on each change, on one of this member's threads.
+     */
     Subscription onTerm(Consumer<Term> consumer);
 
-    /** Calls back with each new roster, on one of this member's threads, beginning with the present one. */
+    /** Calls the consumer with the current roster, and then on each change, on one of this member's threads. */
     Subscription onRoster(Consumer<Roster> consumer);
 
     /**
-     * Calls back with each thing that happens to the cluster as this member sees it: elections, leaders, changes of the
-     * membership, members that fall silent, snapshots, trouble with the disk. On one of this member's threads, one after the
-     * other, beginning with those that {@link Status#events} has.
+     * Calls the consumer for each cluster event that this member observes: elections, leader and membership changes,
+     * unresponsive members, snapshots and disk problems. Events are delivered one at a time on one of this member's
+     * threads, starting with those in {@link Status#events}.
      */
     Subscription onEvent(Consumer<MemberEvent> consumer);
 
     /**
-     * Leaves the cluster, then closes: the appends of this member are finished first, a leader hands leadership over,
-     * then the removal is committed. Its data can't be resumed afterwards.
+     * Leaves the cluster and closes this member. The member finishes its pending appends, transfers leadership if it is
+     * the leader, and waits until its removal is committed. It cannot be resumed from its data afterwards.
      *
-     * @throws NotDoneException if this is the last voter, which can only be closed
-     * @throws OutcomeUnknownException if no leader answered within {@link RaftOptions#joinTimeout}; call it again
+     * @throws NotDoneException if this member is the last voter, which can only be closed
+     * @throws OutcomeUnknownException if no leader responds within {@link RaftOptions#joinTimeout}; retry the call
      */
     void leave();
 
-    /** As {@link #leave()}, without waiting. */
+    /** Asynchronous form of {@link #leave()}. */
     CompletableFuture<Void> leaveAsync();
 
     /**
-     * Removes another member from the cluster: one that is lost for good, and that the others would otherwise count for
-     * ever. May be called on any member; waits until the removal is committed. Who is not there is removed already. One
-     * that still runs is removed as well, and stops with {@link RemovedException} (its listeners may then lack the last
-     * entries, if it lags); where it can be asked, have it
-     * {@link #leave} instead. A removed member's data can't be used again.
+     * Removes another member from the cluster and waits until the removal is committed. Use this for a member that is
+     * permanently lost, which would otherwise keep counting towards the quorum size. Can be called on any member, and
+     * succeeds if the target is already absent.
      *
-     * @param member whose id is in {@link #roster}
-     * @throws NotDoneException if it is this member, which is to {@link #leave} instead, or the last voter; it stays
-     * @throws NoLeaderException if no leader could be asked within {@link RaftOptions#joinTimeout}; it stays
-     * @throws OutcomeUnknownException if the leader was asked, and nobody said in time that the removal is committed, or
-     *     the thread was interrupted (it still is, then), or this member stopped meanwhile: it may be removed, or may be
-     *     yet; call it again
-     * @throws ClosedException if this member is closed; nobody was asked
+     * <p>A target that is still running is removed too, and stops with {@link RemovedException}; if it lags, its
+     * listeners may miss the last entries. Prefer {@link #leave} for a member that is reachable. A removed member's
+     * data cannot be reused.
+     *
+     * @param member the id of the member to remove, from {@link #roster}
+     * @throws NotDoneException if the target is this member (use {@link #leave}) or the last voter; it was not removed
+     * @throws NoLeaderException if no leader is reached within {@link RaftOptions#joinTimeout}; it was not removed
+     * @throws OutcomeUnknownException if the request reached the leader but the removal is not confirmed in time, the
+     *     thread is interrupted (its interrupt status stays set), or this member stops. The removal may have taken
+     *     effect or still may; retry the call
+     * @throws ClosedException if this member is already closed; no request was sent
      */
     void remove(MemberId member);
 
     /**
-     * As {@link #remove}, without waiting. The future completes on one of this member's threads: what follows on it must
-     * not block. Cancelling it only stops waiting.
+     * Asynchronous form of {@link #remove}. The future completes on one of the member's threads, so dependent actions
+     * must not block. Cancelling the future stops the wait, not the operation.
      */
     CompletableFuture<Void> removeAsync(MemberId member);
 
     /**
-     * Changes the membership: several additions, removals, promotions and demotions in one step, all or none. May be called
-     * on any member; waits until the change is complete and committed. What is so already is done already. Where more
-     * than one voter changes, a majority of those of before <em>and</em> of those of after decides meanwhile (§4.3); appends
-     * go on. What several callers ask for is done one after the other.
+     * Applies several additions, removals, promotions and demotions as one atomic membership change, and waits until it
+     * is complete and committed. Can be called on any member. Changes that are already in effect count as done. If more
+     * than one voter changes, the cluster uses joint consensus (§4.3): decisions need a majority of the old voters
+     * <em>and</em> a majority of the new ones. Appends continue. Concurrent requests run one at a time.
      *
-     * <p>New voters must have caught up: have them join as read replicas, and promote them then. Whoever is removed stops
-     * with {@link RemovedException}, this member included.
+     * <p>New voters must have caught up: join them as read replicas, then promote them. Removed members, including this
+     * one, stop with {@link RemovedException}.
      *
-     * @param wanted with {@link Reconfiguration#ifCurrentIs} only if {@link Roster#index} is still that of the roster
-     *     that it was made from; with {@link Reconfiguration#forced} even if too few voters would answer then
-     * @throws StaleRosterException if the roster has changed since; nothing was done
-     * @throws NotDoneException if it makes no sense for the current roster (somebody is not there or was removed, an address
-     *     is taken, no voter would be left), or too few voters would be left that answer:
-     *     the message says who; nothing was done
-     * @throws NoLeaderException if no leader could be asked within {@link RaftOptions#joinTimeout}; nothing was done
-     * @throws OutcomeUnknownException if one was asked, and nobody said in time that the change is committed (new
-     *     voters may not have caught up: the message tells what was said last), or the
-     *     thread was interrupted (it still is, then), or this member stopped meanwhile: it may have come about, or may
-     *     yet. Look at the roster before asking again: without {@link Reconfiguration#ifCurrentIs} that may undo what
-     *     somebody else has changed since
-     * @throws ClosedException if this member is closed; nobody was asked
+     * @param wanted the changes. With {@link Reconfiguration#ifCurrentIs}, they apply only if {@link Roster#index}
+     *     still has the given value. With {@link Reconfiguration#forced}, they apply even if too few responsive voters
+     *     would remain
+     * @throws StaleRosterException if the roster index no longer matches; nothing has changed
+     * @throws NotDoneException if the request is invalid for the current roster (a member is unknown or was removed, an
+     *     address is in use, no voter would remain), or too few responsive voters would remain. The message names the
+     *     members; nothing has changed
+     * @throws NoLeaderException if no leader is reached within {@link RaftOptions#joinTimeout}; nothing has changed
+     * @throws OutcomeUnknownException if the request reached a leader but the change is not confirmed in time (new
+     *     voters may still be catching up; the message includes the last response), the thread is interrupted (its
+     *     interrupt status stays set), or this member stops. The change may have taken effect or still may. Check the
+     *     roster before retrying: without {@link Reconfiguration#ifCurrentIs}, a retry may undo another caller's later
+     *     change
+     * @throws ClosedException if this member is already closed; no request was sent
      */
     void reconfigure(Reconfiguration wanted);
 
     /**
-     * As {@link #reconfigure}, without waiting. The future completes on one of this member's threads: what follows on it
-     * must not block. Cancelling it only stops waiting.
+     * Asynchronous form of {@link #reconfigure}. The future completes on one of the member's threads, so dependent
+     * actions must not block. Cancelling the future stops the wait, not the operation.
      */
     CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted);
 
     /**
-     * Hands leadership over to another voter: the one with the longest log of those that the leader has heard from within
-     * an election timeout. May be called on any member. Returns when any member other than the present leader leads, as
-     * {@link #term} then says.
+     * Transfers leadership to the voter with the longest log among those that have responded to the leader within an
+     * election timeout. Can be called on any member. Returns once any other member is the leader, as reported by
+     * {@link #term}.
      *
-     * <p>While the transfer lasts, the leader begins no appends; those that were begun, and those that come meanwhile,
-     * go on under whoever leads then, each once. For a few milliseconds none is acknowledged.
+     * <p>The leader starts no appends during the transfer, so none is acknowledged for a few milliseconds. Pending and
+     * new appends continue under the next leader, and each takes effect once.
      *
-     * @throws NotDoneException if there is no such voter, or it did not take over within an election timeout, or another
-     *     transfer was under way all the time: the leader goes on. A voter that was only slow may still win an election
-     *     later
-     * @throws NoLeaderException if no leader could be asked within six election timeouts; nothing was begun
-     * @throws OutcomeUnknownException if the leader was asked, and its answer was lost, or the thread was interrupted (it
-     *     still is, then), or this member stopped meanwhile: leadership may have been handed over, or may be yet
-     * @throws ClosedException if this member is closed; nobody was asked
+     * @throws NotDoneException if there is no such voter, it does not take over within an election timeout, or another
+     *     transfer is in progress the whole time. The leader is unchanged, although a slow target may still win an
+     *     election later
+     * @throws NoLeaderException if no leader is reached within six election timeouts; no transfer was started
+     * @throws OutcomeUnknownException if the request reached the leader but the response is lost, the thread is
+     *     interrupted (its interrupt status stays set), or this member stops. The transfer may have taken effect or
+     *     still may
+     * @throws ClosedException if this member is already closed; no request was sent
      */
     void transferLeadership();
 
     /**
-     * As {@link #transferLeadership()}, to one voter. Done at once if that leads already.
+     * Like {@link #transferLeadership()}, to the given voter. Returns immediately if that voter is already the leader.
      *
-     * @param target whose id is in {@link #roster}
-     * @throws NotDoneException also if the target is no voter, or the leader has not heard from it within an election
+     * @param target the id of the new leader, from {@link #roster}
+     * @throws NotDoneException also if the target is not a voter or has not responded to the leader within an election
      *     timeout
      */
     void transferLeadership(MemberId target);
 
     /**
-     * As {@link #transferLeadership()}, without waiting. The future completes on one of this member's threads: what
-     * follows on it must not block. Cancelling it only stops waiting.
+     * Asynchronous form of {@link #transferLeadership()}. The future completes on one of the member's threads, so
+     * dependent actions must not block. Cancelling the future stops the wait, not the operation.
      */
     CompletableFuture<Void> transferLeadershipAsync();
 
-    /** As {@link #transferLeadership(MemberId)}, without waiting; see {@link #transferLeadershipAsync()}. */
+    /** Asynchronous form of {@link #transferLeadership(MemberId)}. See {@link #transferLeadershipAsync()}. */
     CompletableFuture<Void> transferLeadershipAsync(MemberId target);
 
     /**
-     * Stops. A durable member resumes later from its data; meanwhile it still counts as a member. If it leads it hands leadership over
-     * first, unless that takes longer than an election timeout. An ephemeral one can't come back, so it also leaves, as well as it can
-     * within an election timeout or two. Idempotent.
+     * Stops this member. A durable member stays in the cluster and can be resumed from its data. A leader first
+     * transfers leadership, waiting at most one election timeout. An ephemeral member cannot be resumed, so it also
+     * tries to leave the cluster, for up to about two election timeouts. This method is idempotent.
      */
     @Override
     void close();
 
     /**
-     * Completes when this member has stopped: normally after {@link #close} and {@link #leave}, with the cause
-     * otherwise: {@link RemovedException} if others removed it, {@link StorageFailedException} if its disk failed, or
-     * whatever broke.
+     * Returns a future that completes when this member has stopped. It completes normally after {@link #close} or
+     * {@link #leave}. Otherwise it fails with the cause: {@link RemovedException} if the member was removed,
+     * {@link StorageFailedException} if its disk failed, or any other error that stopped it.
      */
     CompletableFuture<Void> closed();
 
-    /** Ends calling back. */
+    /** A callback registration. Closing it stops the callbacks. */
     interface Subscription extends AutoCloseable {
         @Override
         void close();

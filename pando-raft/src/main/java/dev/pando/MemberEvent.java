@@ -4,44 +4,45 @@ import dev.pando.core.membership.MemberId;
 import java.util.Optional;
 
 /**
- * Something that happened to a cluster, as one member saw it. Seldom: nothing that comes with every append or heartbeat.
+ * A cluster event, as observed by one member. Events are infrequent: individual appends and heartbeats produce none.
  *
- * @param number the member's events are counted from 1 on, so that whoever asks again and again knows which are new
- * @param atMs when, in milliseconds since the member was started: {@link Vitals#uptimeMs} says what that is now
- * @param kind what happened
- * @param term of the member then
- * @param about who it is about, where it is about somebody: the leader, a member that is silent; empty where not
- * @param detail one sentence for a person
+ * @param number the event's sequence number on this member, starting at 1, by which a polling caller recognizes new
+ *     events
+ * @param atMs the time of the event in milliseconds since the member started, on the clock of {@link Vitals#uptimeMs}
+ * @param kind the type of event
+ * @param term the member's term at the time
+ * @param about the member that the event concerns, such as the new leader or an unresponsive member; otherwise empty
+ * @param detail a human-readable sentence
  */
 public record MemberEvent(long number, long atMs, Kind kind, long term, Optional<MemberId> about, String detail) {
 
-    /** What can happen. */
+    /** The type of an event. */
     public enum Kind {
-        /** The member campaigns, for {@link MemberEvent#term}. */
+        /** The member started an election for {@link MemberEvent#term}. */
         ELECTION,
-        /** Somebody leads, this member perhaps: {@link MemberEvent#about}. */
+        /** The member in {@link MemberEvent#about}, possibly this one, became the leader. */
         LEADER,
-        /** Nobody leads any more, as far as the member knows. */
+        /** The member no longer knows of a leader. */
         NO_LEADER,
-        /** The membership has changed, perhaps not yet for good. */
+        /** The membership changed. The change may not be committed yet. */
         MEMBERSHIP,
-        /** The leader, which says so, has not heard from a member within an election timeout. */
+        /** A member has not responded within an election timeout. Reported by the leader. */
         SILENT,
-        /** The leader, which says so, hears from a member again. */
+        /** An unresponsive member is responding again. Reported by the leader. */
         HEARD,
-        /** The member has taken a snapshot. */
+        /** The member took a snapshot. */
         SNAPSHOT_TAKEN,
-        /** A snapshot of another member has taken the place of the member's log. */
+        /** The member replaced its log with a snapshot from another member. */
         SNAPSHOT_RECEIVED,
-        /** Something is damaged that the member has stored. It is mended while the member runs. */
+        /** The member found corruption in its stored data. The data is repaired while the member runs. */
         DAMAGED,
-        /** What was damaged is whole again. */
+        /** The corrupt data was repaired. */
         MENDED,
-        /** A write to the disk takes longer than half an election timeout. */
+        /** A disk write is taking longer than half an election timeout. */
         SLOW_DISK,
-        /** The disk has no room for the log: the member goes on by itself when there is room. */
+        /** The disk has no space for the log. The member resumes automatically when space is available. */
         FULL_DISK,
-        /** Something has failed, and the member goes on, or stops: {@link MemberEvent#detail} says. */
+        /** An error occurred. {@link MemberEvent#detail} says whether the member continues or stops. */
         FAILURE
     }
 }

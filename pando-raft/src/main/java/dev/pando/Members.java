@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Who belongs to a cluster and how each is doing, as one member sees it at one moment.
+ * The cluster's membership and each member's status, as seen by one member at one point in time.
  *
- * @param roster who belongs
- * @param status how they are doing, and who leads
+ * @param roster the membership
+ * @param status the status of the members, including which one is the leader
  */
 public record Members(Roster roster, Status status) {
 
-    /** All that a status says of who belongs. */
+    /** Derives the membership from a status. */
     public static Members of(Status status) {
         Predicate<MemberStatus> isLearner = member -> member.role().equals("learner");
         Predicate<MemberStatus> isReplica = member -> member.role().equals("replica");

@@ -1,6 +1,8 @@
 package dev.pando;
 
-/** No leader answered within the time limit. Try again; if it stays so, see whether a majority of the voters runs. */
+/**
+ * No leader responded within the timeout. Retry; if the error persists, check that a majority of the voters is running.
+ */
 public final class NoLeaderException extends RaftException {
     private static final long serialVersionUID = 1L;
 

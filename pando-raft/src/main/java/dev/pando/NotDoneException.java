@@ -1,6 +1,6 @@
 package dev.pando;
 
-/** It was given up before it was begun, and will not come about. Try again. */
+/** The operation was rejected or abandoned before it took effect. Retrying is safe. */
 public sealed class NotDoneException extends RaftException permits StaleRosterException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,9 @@
 package dev.pando;
 
-/** It was begun, and nobody said within the time limit how it ended: it may have come about, once, or may still. */
+/**
+ * The operation was started, but its outcome was not reported in time. It may have taken effect or may still do so, at
+ * most once.
+ */
 public final class OutcomeUnknownException extends RaftException {
     private static final long serialVersionUID = 1L;
 

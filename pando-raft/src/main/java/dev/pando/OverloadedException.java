@@ -1,6 +1,6 @@
 package dev.pando;
 
-/** Too much is pending; the operation was not begun. Wait for some of what is pending, then try again. */
+/** Too many operations are pending, so this one was not started. Wait for some to complete, then retry. */
 public final class OverloadedException extends RaftException {
     private static final long serialVersionUID = 1L;
 

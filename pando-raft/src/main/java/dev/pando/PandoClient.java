@@ -11,230 +11,237 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A program that is no member, talking to a cluster through any of its members. It keeps a session, so that each
- * payload takes effect once however often it had to be sent, and falls back to another member when its own is gone.
- * The session expires when the cluster hears nothing of it for 15 minutes (of the cluster's own time: none passes while
- * nobody appends); a client that is open and reaches the cluster keeps it, with a small entry every five minutes in which it
- * appends nothing. A client that comes back after longer goes on in a new one.
- * All methods may be called by any thread.
+ * A client that connects to a cluster through any member, without being a member itself. It fails over to another
+ * member when its connection is lost, and uses a session so that each payload takes effect once, however often it is
+ * retried. All methods are thread-safe.
+ *
+ * <p>The session expires after 15 minutes of inactivity, measured in replicated time, which does not advance while
+ * nothing is appended. An open client that can reach the cluster keeps its session alive by appending a small entry
+ * after every five idle minutes. A client whose session has expired continues in a new one.
  */
 public interface PandoClient extends AutoCloseable {
 
     /**
      * Connects with the default options.
      *
-     * @param via addresses of members, {@code host:port}; one that works is enough, more are for when it is gone
-     * @throws NoLeaderException if none of them answers within 10 seconds; the message says what each said
+     * @param via member addresses, as {@code host:port}. One reachable address is enough; the others are for failover
+     * @throws NoLeaderException if no member responds within 10 seconds; the message lists the error for each address
      */
     static PandoClient connect(List<String> via) {
         return connect(via, Duration.ofSeconds(10));
     }
 
     /**
-     * As {@link #connect(List)}, with a time limit of its own. The first member that answers decides which cluster it
-     * is: members of another are not talked to afterwards.
+     * Like {@link #connect(List)}, with the given timeout. The first member that responds determines the cluster; the
+     * client then ignores members of other clusters.
      *
-     * @throws IllegalArgumentException if one of them is no address
-     * @throws NoLeaderException also before the time is up, if all of them refuse for good
-     * @throws InterruptedOperationException if the thread is interrupted; it still is, then
+     * @throws IllegalArgumentException if an address is malformed
+     * @throws NoLeaderException also before the timeout, if every address rejects the client permanently
+     * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      */
     static PandoClient connect(List<String> via, Duration timeout) {
         return RemoteClient.overTcp(via, timeout, null);
     }
 
     /**
-     * As {@link #connect(List, Duration)}, to members that have TLS ({@link RaftOptions#tls}).
+     * Like {@link #connect(List, Duration)}, for members that use {@linkplain RaftOptions#tls TLS}.
      *
-     * @param tls who this client is, and whom it trusts
-     * @throws IllegalArgumentException also if a file for TLS can't be used; says which, why, and what to do
+     * @param tls the client's certificate and key, and the certificate authorities that it trusts
+     * @throws IllegalArgumentException also if a TLS file is unusable; the message gives the file, the reason and the
+     *     remedy
      */
     static PandoClient connect(List<String> via, Duration timeout, TlsOptions tls) {
         return RemoteClient.overTcp(via, timeout, tls);
     }
 
     /**
-     * Appends without waiting, to a log that belongs to no machines; payloads of one client stand in the log in the order of
-     * the calls. The future completes on one of the client's threads: what follows on it must not block. Cancelling it
-     * withdraws the payload if it was not yet sent, and only stops waiting otherwise. There is no time limit but
-     * {@link #close}.
+     * Appends a payload asynchronously to a log that has no state machines. One client's payloads appear in the log in
+     * call order. The future completes on one of the client's threads, so dependent actions must not block. Cancelling
+     * the future withdraws the payload if it has not been sent yet; otherwise it only stops the wait. There is no
+     * timeout: the client retries until it is {@linkplain #close closed}.
      *
-     * <p>Blocks while more than 1,024 payloads, or 16 MiB, are pending; not in what follows on such a future, though.
+     * <p>This method blocks while more than 1,024 payloads or 16 MiB are pending, except when it is called from a
+     * dependent action of such a future.
      *
-     * <p>Errors as {@link #append}; the future has them.
+     * <p>The future fails with the exceptions that {@link #append} throws.
      *
-     * @param payload must not change until the future completes
+     * @param payload must not be modified until the future completes
      */
     CompletableFuture<Appended> appendAsync(byte[] payload);
 
     /**
-     * Appends and waits until the payload is committed, for 30 s at most.
+     * Appends a payload and waits up to 30 s until it is committed.
      *
-     * @param payload must not change until this returns, and never if the outcome is unknown
-     * @throws EntryTooLargeException if it is larger than the cluster's members take; not appended
-     * @throws OutcomeUnknownException if it was sent and no answer came in time, or the client was closed, or the
-     *     thread interrupted (it still is, then): it may yet be committed, once. Or the client's session has expired
-     *     or given way to others: it may have been committed before that
-     * @throws NotDoneException if time was up, or the thread interrupted, before it was sent: it will not be
-     * @throws ClosedException if the client is closed; not appended
+     * @param payload must not be modified until this method returns, or ever if the outcome is unknown
+     * @throws EntryTooLargeException if the payload exceeds the cluster's maximum entry size; it was not appended
+     * @throws OutcomeUnknownException if, after the payload was sent, no response arrives in time, the client is
+     *     closed, or the thread is interrupted (its interrupt status stays set). The payload may still be committed, at
+     *     most once. Also thrown if the client's session expired or was evicted; the payload may have been committed
+     *     before that
+     * @throws NotDoneException if the timeout or interrupt happens before the payload was sent; it will not be appended
+     * @throws ClosedException if the client is already closed; the payload was not appended
      */
     Appended append(byte[] payload);
 
     /**
-     * A machine of the cluster, used through the member that this client is connected to. Each command takes effect once, and
-     * its result is told however often it had to be asked for, by whichever member. What {@link Machine} says of its member is
-     * so of that member, and of this client, except:
+     * Returns a handle to one of the cluster's state machines, accessed through the member that this client is
+     * connected to. Each command takes effect once and returns its result, however often and through whichever member
+     * it is retried. The contract of {@link Machine} applies to that member and this client, with these differences:
      *
      * <ul>
-     *   <li>Time limits are 30 s; 1,024 commands and payloads, or 16 MiB, may be pending.
-     *   <li>Where a member's machines have stopped, another member is tried, until time is up: no {@link MachineHaltedException},
-     *       but the text of it.
-     *   <li>{@link Consistency#LOCAL} reads may go back in time when the client has to fall back to another member.
-     *   <li>A command for a machine that the members do not have ends with an {@link OutcomeUnknownException} that says so; a
-     *       read that makes no sense to the member, or that its machine throws an exception at, with a
-     *       {@link NotDoneException}.
-     *   <li>Results of more than 4 MiB are not sent: such a command ends with an {@link OutcomeUnknownException}, and such a
-     *       read with a {@link NotDoneException}.
+     *   <li>Timeouts are 30 s. Up to 1,024 commands and payloads, or 16 MiB, may be pending.
+     *   <li>If a member's state machines have halted, the client tries other members until the timeout. It throws no
+     *       {@link MachineHaltedException}, but includes that exception's text in its own.
+     *   <li>{@link Consistency#LOCAL} reads may return older state after a failover to another member.
+     *   <li>A command for a state machine that the members have not registered fails with an
+     *       {@link OutcomeUnknownException} that says so. A read that the member finds invalid, or for which the state
+     *       machine throws, fails with {@link NotDoneException}.
+     *   <li>Results larger than 4 MiB are not sent. Such a command fails with {@link OutcomeUnknownException}, and such
+     *       a read with {@link NotDoneException}.
      * </ul>
      *
-     * @param type as it was registered with {@link RaftOptions#machine} at the members
+     * @param type the type that the members registered with {@link RaftOptions#machine}
      */
     <C, R> Machine<C, R> machine(MachineType<C, R> type);
 
     /**
-     * Committed entries from an index on, read from one member. If that member is lost, it goes on with another,
-     * for as long as that takes.
+     * Streams committed entries from one member, starting at an index. If that member is lost, the stream fails over to
+     * another one, with no timeout.
      *
-     * @param fromIndex the first, from 1
-     * @param follow wait for more at the end of the log; otherwise {@link Listener#iterator} ends there,
-     *     {@link Listener#poll} is empty and {@link Listener#next} throws {@link ClosedException}
+     * @param fromIndex the first index to deliver, 1 or more
+     * @param follow whether to wait for more entries at the end of the log. If false, at the end of the log
+     *     {@link Listener#iterator} ends, {@link Listener#poll} returns empty and {@link Listener#next} throws
+     *     {@link ClosedException}
      */
     Listener tail(long fromIndex, boolean follow);
 
     /**
-     * Writes all committed entries to a stream, while the cluster goes on: up to an index that all that was acknowledged before
-     * this call is below of. {@link RaftOptions#restore} makes a new cluster of it.
+     * Writes the committed log to a stream while the cluster keeps running. The backup includes every entry
+     * acknowledged before this call. {@link RaftOptions#restore} creates a new cluster from it.
      *
-     * @param out is flushed, and not closed; what is there of it before this returns is no backup
-     * @throws IOException if it can't be written
-     * @throws NoLeaderException if nobody says within 10 s up to where the log is committed
+     * @param out the destination, which is flushed but not closed. Its content is a valid backup only once this method
+     *     has returned
+     * @throws IOException if writing to the stream fails
+     * @throws NoLeaderException if the commit index cannot be obtained within 10 s
      * @throws ClosedException if the client is closed
-     * @throws InterruptedOperationException if the thread is interrupted; it still is, then
+     * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      */
     Backup backup(OutputStream out) throws IOException;
 
     /**
-     * How the cluster is doing, as the member sees it that this client is connected to.
+     * Returns the cluster's status, as seen by the member that this client is connected to.
      *
-     * @throws NoLeaderException if no member says so within 10 s
-     * @throws InterruptedOperationException if the thread is interrupted; it still is, then
+     * @throws NoLeaderException if no member responds within 10 s
+     * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      */
     Status status();
 
     /**
-     * Has the member that this client is connected to, or was last, leave its cluster; waits until it has. Never takes
-     * out another one instead.
+     * Asks the member that this client is, or was last, connected to to leave its cluster, and waits until it has left.
+     * The request never fails over to another member.
      *
-     * @throws NotDoneException if it can't leave, or could not be asked to
-     * @throws OutcomeUnknownException if it was asked, and has not said within 90 s that it has left, or the thread is
-     *     interrupted (it still is, then); call it again
+     * @throws NotDoneException if the member cannot leave, or the request could not be sent
+     * @throws OutcomeUnknownException if the request was sent but is not confirmed within 90 s, or the thread is
+     *     interrupted (its interrupt status stays set); retry the call
      */
     void leave();
 
     /**
-     * Who belongs to the cluster and how they are doing: what {@link #status} says, sorted into voters, learners and read replicas.
+     * Returns the result of {@link #status} together with the members grouped into voters, learners and read replicas.
      *
-     * @throws NoLeaderException if no member says so within 10 s
-     * @throws InterruptedOperationException if the thread is interrupted; it still is, then
+     * @throws NoLeaderException if no member responds within 10 s
+     * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      */
     Members members();
 
     /**
-     * Removes a member from the cluster: one that is lost for good, and that the others would otherwise count for ever.
-     * Waits until the removal is committed. Who is not there is removed already. One that still runs is removed as well,
-     * and stops; where it can be asked, have it {@link #leave} instead. A removed member's data can't be used again.
+     * Removes a member from the cluster and waits until the removal is committed. Use this for a member that is
+     * permanently lost, which would otherwise keep counting towards the quorum size. Succeeds if the target is already
+     * absent. A target that is still running is removed too, and stops; prefer {@link #leave} for a member that is
+     * reachable. A removed member's data cannot be reused.
      *
-     * @param member whose id is in {@link #members}
-     * @throws NotDoneException if it is the last voter, which stays
-     * @throws NoLeaderException if no member could be asked within 30 s; it stays
-     * @throws OutcomeUnknownException if one was asked, and none said within 30 s that the removal is committed, or the
-     *     thread is interrupted (it still is, then), or the client was closed: it may be removed, or may be yet; call it
-     *     again
-     * @throws ClosedException if the client is closed; nobody was asked
+     * @param member the id of the member to remove, from {@link #members}
+     * @throws NotDoneException if the target is the last voter; it was not removed
+     * @throws NoLeaderException if no member is reached within 30 s; the target was not removed
+     * @throws OutcomeUnknownException if the request was sent but the removal is not confirmed within 30 s, the thread
+     *     is interrupted (its interrupt status stays set), or the client is closed. The removal may have taken effect
+     *     or still may; retry the call
+     * @throws ClosedException if the client is already closed; no request was sent
      */
     void remove(MemberId member);
 
     /**
-     * As {@link #remove}, without waiting. The future completes on one of the client's threads: what follows on it must
-     * not block. Cancelling it only stops waiting.
+     * Asynchronous form of {@link #remove}. The future completes on one of the client's threads, so dependent actions
+     * must not block. Cancelling the future stops the wait, not the operation.
      */
     CompletableFuture<Void> removeAsync(MemberId member);
 
     /**
-     * Changes the membership: several additions, removals, promotions and demotions in one step, all or none. Waits
-     * until the change is complete and committed. What is so already is done already. Where more
-     * than one voter changes, a majority of those of before <em>and</em> of those of after decides meanwhile (§4.3); appends
-     * go on. What several callers ask for is done one after the other.
+     * Applies several additions, removals, promotions and demotions as one atomic membership change, and waits until it
+     * is complete and committed. Changes that are already in effect count as done. If more than one voter changes, the
+     * cluster uses joint consensus (§4.3): decisions need a majority of the old voters <em>and</em> a majority of the
+     * new ones. Appends continue. Concurrent requests run one at a time.
      *
-     * <p>New voters must have caught up: have them join as read replicas, and promote them then. Whoever is removed stops
-     * with {@link RemovedException}.
+     * <p>New voters must have caught up: join them as read replicas, then promote them. Removed members stop with
+     * {@link RemovedException}.
      *
-     * @param wanted with {@link Reconfiguration#ifCurrentIs} only if {@link Status#rosterIndex} is still that of the roster
-     *     that it was made from; with {@link Reconfiguration#forced} even if too few voters would answer then
-     * @throws StaleRosterException if the roster has changed since; nothing was done
-     * @throws NotDoneException if it makes no sense for the current roster (somebody is not there or was removed, an address
-     *     is taken, no voter would be left), or too few voters would be left that answer:
-     *     the message says who; nothing was done
-     * @throws NoLeaderException if no member could be asked within 30 s; nothing was done
-     * @throws OutcomeUnknownException if one was asked, and nobody said in time that the change is committed (new
-     *     voters may not have caught up: the message tells what was said last), or the
-     *     thread was interrupted (it still is, then), or this client stopped meanwhile: it may have come about, or may
-     *     yet. Look at the roster before asking again: without {@link Reconfiguration#ifCurrentIs} that may undo what
-     *     somebody else has changed since
-     * @throws ClosedException if this client is closed; nobody was asked
+     * @param wanted the changes. With {@link Reconfiguration#ifCurrentIs}, they apply only if
+     *     {@link Status#rosterIndex} still has the given value. With {@link Reconfiguration#forced}, they apply even if
+     *     too few responsive voters would remain
+     * @throws StaleRosterException if the roster index no longer matches; nothing has changed
+     * @throws NotDoneException if the request is invalid for the current roster (a member is unknown or was removed, an
+     *     address is in use, no voter would remain), or too few responsive voters would remain. The message names the
+     *     members; nothing has changed
+     * @throws NoLeaderException if no member is reached within 30 s; nothing has changed
+     * @throws OutcomeUnknownException if the request was sent but the change is not confirmed in time (new voters may
+     *     still be catching up; the message includes the last response), the thread is interrupted (its interrupt
+     *     status stays set), or this client stops. The change may have taken effect or still may. Check the roster
+     *     before retrying: without {@link Reconfiguration#ifCurrentIs}, a retry may undo another caller's later change
+     * @throws ClosedException if this client is already closed; no request was sent
      */
     void reconfigure(Reconfiguration wanted);
 
     /**
-     * As {@link #reconfigure}, without waiting. The future completes on one of this client's threads: what follows on it
-     * must not block. Cancelling it only stops waiting.
+     * Asynchronous form of {@link #reconfigure}. The future completes on one of the client's threads, so dependent
+     * actions must not block. Cancelling the future stops the wait, not the operation.
      */
     CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted);
 
     /**
-     * Hands leadership over to another voter: the one with the longest log of those that the leader has heard from within
-     * an election timeout. Returns when any member other than the present leader leads, as the member sees it that this
-     * client is connected to. Appends go on under whoever leads then, each once.
+     * Transfers leadership to the voter with the longest log among those that have responded to the leader within an
+     * election timeout. Returns once the member that this client is connected to sees any other member as the leader.
+     * Appends continue under the next leader, and each takes effect once.
      *
-     * @throws NotDoneException if there is no such voter, or it did not take over within an election timeout: the leader
-     *     goes on. A voter that was only slow may still win an election later
-     * @throws NoLeaderException if no member could be asked within 30 s, or knew a leader; nothing was begun
-     * @throws OutcomeUnknownException if one was asked, and its answer was lost, or the thread is interrupted (it still
-     *     is, then), or the client was closed: leadership may have been handed over, or may be yet
-     * @throws ClosedException if the client is closed; nobody was asked
+     * @throws NotDoneException if there is no such voter, or it does not take over within an election timeout. The
+     *     leader is unchanged, although a slow target may still win an election later
+     * @throws NoLeaderException if no member that knows a leader is reached within 30 s; no transfer was started
+     * @throws OutcomeUnknownException if the request was sent but the response is lost, the thread is interrupted (its
+     *     interrupt status stays set), or the client is closed. The transfer may have taken effect or still may
+     * @throws ClosedException if the client is already closed; no request was sent
      */
     void transferLeadership();
 
     /**
-     * As {@link #transferLeadership()}, to one voter. Done at once if that leads already.
+     * Like {@link #transferLeadership()}, to the given voter. Returns immediately if that voter is already the leader.
      *
-     * @param target whose id is in {@link #members}
-     * @throws NotDoneException also if the target is no voter, or the leader has not heard from it within an election
+     * @param target the id of the new leader, from {@link #members}
+     * @throws NotDoneException also if the target is not a voter or has not responded to the leader within an election
      *     timeout
      */
     void transferLeadership(MemberId target);
 
     /**
-     * As {@link #transferLeadership()}, without waiting. The future completes on one of the client's threads: what follows
-     * on it must not block. Cancelling it only stops waiting.
+     * Asynchronous form of {@link #transferLeadership()}. The future completes on one of the client's threads, so
+     * dependent actions must not block. Cancelling the future stops the wait, not the operation.
      */
     CompletableFuture<Void> transferLeadershipAsync();
 
-    /** As {@link #transferLeadership(MemberId)}, without waiting; see {@link #transferLeadershipAsync()}. */
+    /** Asynchronous form of {@link #transferLeadership(MemberId)}. See {@link #transferLeadershipAsync()}. */
     CompletableFuture<Void> transferLeadershipAsync(MemberId target);
 
     /**
-     * Ends the connection. Pending appends fail: with {@link OutcomeUnknownException} those that were sent, with
-     * {@link NotDoneException} the others. Idempotent.
+     * Closes the client. Pending appends fail with {@link OutcomeUnknownException} if they were sent, and with
+     * {@link NotDoneException} otherwise. This method is idempotent.
      */
     @Override
     void close();

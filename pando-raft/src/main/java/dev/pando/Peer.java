@@ -3,13 +3,13 @@ package dev.pando;
 import dev.pando.core.membership.MemberId;
 
 /**
- * A member as others know it.
+ * A member's id and advertised address.
  *
- * @param id its identity, for as long as its data lives
- * @param address where the other members reach it, {@code host:port}
+ * @param id the member's id, which lasts as long as its data
+ * @param address the address at which other members reach it, as {@code host:port}
  */
 public record Peer(MemberId id, String address) {
-    /** The beginning of the id, and the address. */
+    /** Returns the abbreviated id and the address. */
     @Override
     public String toString() {
         return id.brief() + " (" + address + ")";

@@ -1,8 +1,8 @@
 package dev.pando;
 
 /**
- * Something that was asked of Pando did not come about. Each kind says what happened and what to do, and
- * {@link #mayHaveTakenEffect()} whether it may have come about all the same.
+ * The base class of the exceptions that report a failed Pando operation. Each subclass documents the cause and the
+ * remedy, and {@link #mayHaveTakenEffect()} tells whether the operation may have taken effect despite the failure.
  */
 public abstract sealed class RaftException extends RuntimeException
         permits ClosedException,
@@ -34,7 +34,7 @@ public abstract sealed class RaftException extends RuntimeException
         this.mayHaveTakenEffect = mayHaveTakenEffect;
     }
 
-    /** False: it has not come about and will not. True: it may have, or may still. */
+    /** Returns true if the operation may have taken effect or still may, and false if it has not and never will. */
     public boolean mayHaveTakenEffect() {
         return mayHaveTakenEffect;
     }

@@ -21,14 +21,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a member runs. Immutable: each method gives changed options back. Every option has a default that is right for a
- * local network; a value that can't work is refused at once, with a message that says why.
+ * The configuration of a member. Instances are immutable: each setter returns a modified copy. The defaults suit a
+ * local network. A setter rejects an invalid value immediately, with a message that gives the reason.
  */
 public final class RaftOptions {
     static final RaftOptions DEFAULT = new RaftOptions(new Builder());
 
     private static final String CONTRADICTION =
-            "insecure() (--insecure) is to do without TLS, and tls() (--tls-cert) is to have it: leave one of them out.";
+            "insecure() (--insecure) disables TLS and tls() (--tls-cert) enables it. Use only one of them.";
 
     private final @Nullable Path dataDir;
     private final boolean ephemeral;
@@ -77,74 +77,77 @@ public final class RaftOptions {
     }
 
     /**
-     * Starts the first member of a new cluster; on a data directory that has state, resumes that member instead, and
-     * never founds a second cluster.
+     * Starts the first member of a new cluster. If the data directory already holds a member, resumes that member
+     * instead of bootstrapping a second cluster.
      *
-     * @param listen the address to listen on, {@code host:port}; {@code :port} is loopback, unless {@link #tls} or
-     *     {@link #insecure()} was said: then it is every interface. Port 0 takes a free one
-     * @throws StartException if the address, or a file for TLS, can't be used
-     * @throws InvalidDataException if the data directory can't be used
+     * @param listen the address to listen on, as {@code host:port}. {@code :port} means loopback, or all interfaces if
+     *     {@link #tls} or {@link #insecure()} is set. Port 0 picks a free port
+     * @throws StartException if the address or a TLS file is unusable
+     * @throws InvalidDataException if the data directory is unusable
      */
     public Member start(String listen) {
         return MemberLauncher.up(MemberBootstrap.Intent.START, this, listen, List.of());
     }
 
     /**
-     * Joins a cluster, and returns when this member is a voter that has caught up, or a read replica that has. On a data
-     * directory that has state, resumes that member instead; one that had not finished joining goes on with it.
+     * Joins a cluster, and returns once this member has caught up as a voter or as a read replica. If the data
+     * directory already holds a member, resumes that member instead, and completes its join if that was unfinished.
      *
-     * @param listen as for {@link #start}
-     * @param via addresses of members; one that works is enough
-     * @throws JoinException if it has not got in within {@link #joinTimeout}, or was refused; the message says what each
-     *     address said
-     * @throws StartException if the address can't be used
-     * @throws InvalidDataException if the data directory can't be used
+     * @param listen the address to listen on, as for {@link #start}
+     * @param via addresses of existing members; one reachable address is enough
+     * @throws JoinException if the member does not join within {@link #joinTimeout} or is rejected; the message lists
+     *     the response from each address
+     * @throws StartException if the address is unusable
+     * @throws InvalidDataException if the data directory is unusable
      */
     public Member join(String listen, List<String> via) {
         return MemberLauncher.up(MemberBootstrap.Intent.JOIN, this, listen, List.copyOf(via));
     }
 
     /**
-     * Resumes a member from its data directory; never founds a cluster and never joins one, so that a disk that is not
-     * mounted can't. What a service unit should use. At another address than before it has that noted by the cluster, by
-     * itself; where all members have moved, {@link #join} with one's new address in {@code via} resumes them.
+     * Resumes a member from its data directory. This method never bootstraps or joins a cluster, so an unmounted disk
+     * cannot cause either by accident; use it in service units. A member that resumes at a new address registers that
+     * address with the cluster automatically. If all members have moved, resume them with {@link #join}, passing one
+     * member's new address in {@code via}.
      *
-     * @throws InvalidDataException if the data directory has no member in it, can't be used, or is a copy of the data of a
-     *     member that runs elsewhere
-     * @throws StartException if the address can't be used
+     * @throws InvalidDataException if the data directory holds no member, is unusable, or is a copy of the data of a
+     *     member that is running elsewhere
+     * @throws StartException if the address is unusable
      */
     public Member resume(String listen) {
         return MemberLauncher.up(MemberBootstrap.Intent.RESUME, this, listen, List.of());
     }
 
     /**
-     * Has the member {@link #join} as a read replica: it receives the log, serves listeners and reads, and has no vote, so
-     * that neither elections nor appends wait for it. {@link Member#reconfigure} makes a voter of it. Where a join goes on
-     * that was begun so, it need not be said again, and can't be taken back.
+     * Makes the member {@link #join} as a read replica. A read replica receives the log and serves listeners and reads,
+     * but does not vote, so neither elections nor appends wait for it. {@link Member#reconfigure} can promote it to a
+     * voter. An interrupted join that began with this option continues as a read replica, whether or not the option is
+     * set again.
      */
     public RaftOptions readReplica() {
         return with(b -> b.readReplica = true);
     }
 
     /**
-     * Has the member {@link #join} in the place of one that is lost for good with its disk: that one is removed as this one
-     * is added, at the same address or another. Joining is put off as long as the other one answers.
+     * Makes the member {@link #join} as the replacement for a member whose data is permanently lost. The old member is
+     * removed as the new one is added, at the same or a different address. The join waits for as long as the old member
+     * still responds.
      *
-     * @param lost whose id is in {@link Member#roster}
+     * @param lost the id of the member to replace, from {@link Member#roster}
      */
     public RaftOptions replaces(MemberId lost) {
         return with(b -> b.replaces = lost);
     }
 
     /**
-     * Starts the first member of a new cluster that has the log of a backup, at the same indexes. Those who belonged to the
-     * cluster of before don't belong to this one: others join it.
+     * Starts the first member of a new cluster from a backup. The log keeps its indexes. Members of the original
+     * cluster do not belong to the new one; add members by joining them.
      *
-     * @param listen as for {@link #start}
-     * @param backup what {@link PandoClient#backup} has written; read to its end before anything is written
-     * @throws StartException if the address can't be used
-     * @throws InvalidDataException if the backup is none, damaged or cut off; if the data directory has a member's data in it
-     *     already, or can't be used. Where writing it has failed the directory has to be emptied before another try
+     * @param listen the address to listen on, as for {@link #start}
+     * @param backup a file written by {@link PandoClient#backup}; it is read in full before anything is written
+     * @throws StartException if the address is unusable
+     * @throws InvalidDataException if the file is not a backup, is corrupt or is truncated, or if the data directory
+     *     already holds a member or is unusable. If writing to the directory failed, empty it before retrying
      */
     public Member restore(String listen, Path backup) {
         return MemberLauncher.restored(this, listen, new BackupReader.Source() {
@@ -161,21 +164,24 @@ public final class RaftOptions {
     }
 
     /**
-     * Opens a member's data to make a new cluster of it, after the others are lost for good. For a member that does not run.
+     * Opens a stopped member's data in order to create a new cluster from it, after the other members are permanently
+     * lost.
      *
-     * @throws IllegalStateException if {@link #dataDir} was not said
-     * @throws InvalidDataException if no member's data is there, it has not belonged to a cluster or was removed from it, it
-     *     runs, or its log is damaged
+     * @throws IllegalStateException if {@link #dataDir} is not set
+     * @throws InvalidDataException if the directory holds no member, or if the member never belonged to a cluster, was
+     *     removed, is running or has a corrupt log
      */
     public Recovery recovery() {
         Path directory = dataDir;
         if (directory == null) {
-            throw new IllegalStateException("To recover a member, say with dataDir() which data it has.");
+            throw new IllegalStateException("To recover a member, set its data directory with dataDir().");
         }
         return LocalRecovery.open(directory);
     }
 
-    /** Where the member keeps its data. Default: {@code pando-data/PORT} under the working directory. */
+    /**
+     * Sets the directory that holds the member's data. Default: {@code pando-data/PORT} under the working directory.
+     */
     public RaftOptions dataDir(Path directory) {
         return with(b -> {
             b.dataDir = directory;
@@ -183,7 +189,7 @@ public final class RaftOptions {
         });
     }
 
-    /** Keeps everything in memory: the member can't come back, and leaves its cluster when closed. */
+    /** Keeps all data in memory. The member cannot be resumed, and leaves its cluster when it is closed. */
     public RaftOptions ephemeral() {
         return with(b -> {
             b.dataDir = null;
@@ -192,22 +198,22 @@ public final class RaftOptions {
     }
 
     /**
-     * Where the other members reach this one, {@code host:port}. Default: the address it listens on, with the port that
-     * was bound. Where it listens on every interface, that is what this machine's own name resolves to, which other
-     * machines may not reach: say it then.
+     * Sets the address at which other members reach this one, as {@code host:port}. Default: the listen address, with
+     * the port that was bound. For a member that listens on all interfaces, the default is the address that the local
+     * host name resolves to; set this option if other hosts cannot reach that address.
      */
     public RaftOptions advertise(String address) {
         Address parsed = Address.parse(address);
         require(
                 !parsed.host().isEmpty() && parsed.port() > 0,
-                "Others need a host and a port to reach this member, as HOST:PORT, not '" + address + "'.");
+                "The advertised address needs a host and a port, as HOST:PORT, but was '" + address + "'.");
         return with(b -> b.advertise = address);
     }
 
     /**
-     * Allows addresses other than loopback without TLS: whoever reaches the port can do anything.
+     * Allows non-loopback addresses without TLS. Anyone who can reach the port then has full access.
      *
-     * @throws IllegalArgumentException together with {@link #tls}
+     * @throws IllegalArgumentException if {@link #tls} is also set
      */
     public RaftOptions insecure() {
         require(tls == null, CONTRADICTION);
@@ -215,167 +221,174 @@ public final class RaftOptions {
     }
 
     /**
-     * Has the member speak TLS 1.3 alone, with other members and with clients, all of which have to show a certificate; it may
-     * then listen on any address. All members of a cluster have TLS, or none. The files are read again when they change.
+     * Requires mutual TLS 1.3 on all connections: members and clients must present a certificate. The member may then
+     * listen on any address. Either all members of a cluster use TLS or none does. The files are reloaded when they
+     * change.
      *
-     * @param certificate of this member, for the host of its address ({@link #advertise}), and marked as a member's: see
-     *     {@link TlsOptions#memberMark}
-     * @param key that belongs to it
-     * @param authorities whose certificates are trusted
-     * @throws IllegalArgumentException together with {@link #insecure}
+     * @param certificate this member's certificate. It must be valid for the host of the {@linkplain #advertise
+     *     advertised address} and be marked as a member certificate; see {@link TlsOptions#memberMark}
+     * @param key the certificate's private key
+     * @param authorities the trusted certificate authorities
+     * @throws IllegalArgumentException if {@link #insecure} is also set
      */
     public RaftOptions tls(Path certificate, Path key, Path authorities) {
         return tls(TlsOptions.of(certificate, key, authorities));
     }
 
-    /** As {@link #tls(Path, Path, Path)}, with more to say. */
+    /** Like {@link #tls(Path, Path, Path)}, with additional TLS settings. */
     public RaftOptions tls(TlsOptions options) {
         require(!insecure, CONTRADICTION);
         return with(b -> b.tls = options);
     }
 
     /**
-     * How long without a leader's word before an election: 1 s by default; 50 ms to 1 min. All members must agree on
-     * it: to change it, stop all of them first, or {@link Consistency#LEASE} reads may be stale until all have the same.
-     * Heartbeats come ten times as often.
+     * Sets how long a member waits without contact from the leader before it starts an election: 50 ms to 1 min,
+     * default 1 s. The heartbeat interval is one tenth of this. All members must use the same value. Stop all members
+     * before changing it; otherwise {@link Consistency#LEASE} reads may be stale until all members have the new value.
      */
     public RaftOptions electionTimeout(Duration timeout) {
         long ms = timeout.toMillis();
-        require(ms >= 50 && ms <= 60_000, "An election timeout is 50 ms to 1 min, not " + ms + " ms.");
+        require(ms >= 50 && ms <= 60_000, "The election timeout must be 50 ms to 1 min, but was " + ms + " ms.");
         return with(b -> b.electionTimeoutMs = (int) ms);
     }
 
-    /** The largest payload: 1 MiB by default, 1 byte to 64 MiB. All members must agree on it. */
+    /** Sets the maximum payload size: 1 byte to 64 MiB, default 1 MiB. All members must use the same value. */
     public RaftOptions maxEntryBytes(int bytes) {
         require(
                 bytes >= 1 && bytes <= LogEntry.MAX_PAYLOAD_BYTES,
-                "The largest payload is 1 byte to 64 MiB, not " + bytes + " bytes.");
+                "The maximum entry size must be 1 byte to 64 MiB, but was " + bytes + " bytes.");
         return with(b -> b.maxEntryBytes = bytes);
     }
 
-    /** How long {@link Log#append(byte[])} and {@link Sync#barrier()} wait: 30 s by default. */
+    /** Sets the timeout of {@link Log#append(byte[])} and {@link Sync#barrier()}. Default: 30 s. */
     public RaftOptions appendTimeout(Duration timeout) {
-        require(timeout.toMillis() >= 1, "A time-out is 1 ms or more.");
+        require(timeout.toMillis() >= 1, "The append timeout must be at least 1 ms.");
         return with(b -> b.appendTimeout = timeout);
     }
 
     /**
-     * How long {@link #join}, {@link Member#leave}, {@link Member#remove} and {@link Member#reconfigure} wait: 1 min by
-     * default. A member that joins, and gets no entry of the log for ten times as long as the leader has here, is removed.
+     * Sets the timeout of {@link #join}, {@link Member#leave}, {@link Member#remove} and {@link Member#reconfigure}.
+     * Default: 1 min. The leader removes a joining member that receives no log entry for ten times the leader's join
+     * timeout.
      */
     public RaftOptions joinTimeout(Duration timeout) {
-        require(timeout.toMillis() >= 1, "A time-out is 1 ms or more.");
+        require(timeout.toMillis() >= 1, "The join timeout must be at least 1 ms.");
         return with(b -> b.joinTimeout = timeout);
     }
 
-    /** Payload bytes that may be pending through this member: 64 MiB by default, 64 KiB or more. */
+    /** Limits the payload bytes of this member's pending appends: at least 64 KiB, default 64 MiB. */
     public RaftOptions maxPendingBytes(long bytes) {
-        require(bytes >= 64 << 10, "Pending appends need 64 KiB or more, not " + bytes + " bytes.");
+        require(bytes >= 64 << 10, "The pending bytes limit must be at least 64 KiB, but was " + bytes + " bytes.");
         return with(b -> b.maxPendingBytes = bytes);
     }
 
     /**
-     * How fast this member gives its snapshot to members that need it, all of them together, so that appends and their
-     * acknowledgements do not wait behind it: 256 KiB/s or more; as fast as it can by default.
+     * Limits the total rate at which this member sends snapshots to other members, so that transfers do not delay
+     * appends and their acknowledgements: at least 256 KiB/s, unlimited by default.
      */
     public RaftOptions snapshotBytesPerSecond(long bytes) {
         require(
                 bytes >= 256 << 10,
-                "A snapshot is given at 256 KiB/s or more, or members would begin it anew again and again; not at "
+                "The snapshot transfer rate must be at least 256 KiB/s, or transfers would keep restarting, but was "
                         + bytes + " bytes/s.");
         return with(b -> b.snapshotBytesPerSecond = bytes);
     }
 
     /**
-     * How fast this member reads what it has stored, over and over, to find what has rotted on its disk while others still have it: 1 MiB/s by
-     * default, 0 for never. What is damaged is mended while the member runs. An {@linkplain #ephemeral() ephemeral} member has nothing to read.
+     * Sets the rate at which this member continuously rereads its stored data to detect corruption while other members
+     * still have an intact copy. Default: 1 MiB/s; 0 disables scrubbing. Corrupt data is repaired while the member
+     * runs. Has no effect on an {@linkplain #ephemeral() ephemeral} member.
      */
     public RaftOptions scrubBytesPerSecond(long bytes) {
-        require(bytes >= 0, "A member can't read " + bytes + " bytes a second; 0 is for never.");
+        require(bytes >= 0, "The scrub rate must be 0 (disabled) or more, but was " + bytes + " bytes/s.");
         return with(b -> b.scrubBytesPerSecond = bytes);
     }
 
     /**
-     * The size of the log's files: 32 MiB by default, 8 KiB to 1 GiB. Compaction drops whole files: what a log keeps beyond its
-     * snapshot is up to one of them.
+     * Sets the size of log segment files: 8 KiB to 1 GiB, default 32 MiB. Compaction deletes whole segments, so the log
+     * may keep up to one segment of entries that the snapshot already covers.
      */
     public RaftOptions segmentBytes(int bytes) {
-        require(bytes >= 8 << 10 && bytes <= 1 << 30, "A segment has 8 KiB to 1 GiB, not " + bytes + " bytes.");
+        require(
+                bytes >= 8 << 10 && bytes <= 1 << 30,
+                "The segment size must be 8 KiB to 1 GiB, but was " + bytes + " bytes.");
         return with(b -> b.segmentBytes = bytes);
     }
 
     /**
-     * How much this member is preferred as a leader: 0 to 100, 0 by default. A leader that has led for five election timeouts
-     * hands leadership to a voter of a higher priority that answers and has what is committed. Elections don't go by it: whoever
-     * is there leads while the preferred one is away.
+     * Sets this member's leadership priority: 0 to 100, default 0. After leading for five election timeouts, a leader
+     * transfers leadership to a responsive voter that has a higher priority and all committed entries. Elections ignore
+     * priorities, so any voter can lead while the preferred one is down.
      */
     public RaftOptions priority(int priority) {
-        require(priority >= 0 && priority <= 100, "A priority is 0 to 100, not " + priority + ".");
+        require(priority >= 0 && priority <= 100, "The priority must be 0 to 100, but was " + priority + ".");
         return with(b -> b.priority = priority);
     }
 
     /**
-     * Holds the cluster's protocol level back, so that its members can still go back to an older version: the level rises by itself,
-     * for good, when all of them know the next one, and this one does as if it knew none above {@code level}. 1 or more; not held
-     * back by default. One member that says so holds the whole cluster, as long as it belongs to it: say so when you upgrade that one, before
-     * the last member is upgraded, and resume it without to let go. {@link Status#protocolLevel} is where the cluster stands.
+     * Caps the cluster's protocol level so that members can still be downgraded: at least 1, no cap by default. The
+     * level rises automatically and irreversibly once all members support the next one; with this option, the member
+     * reports no support above {@code level}. One capped member holds back the whole cluster for as long as it is a
+     * member. Set the option when upgrading that member, before the last member is upgraded, and resume the member
+     * without it to lift the cap. {@link Status#protocolLevel} reports the current level.
      */
     public RaftOptions maxProtocolLevel(int level) {
         require(
                 level >= ProtocolLevel.LOWEST,
-                "Protocol levels begin with 1: nothing can be held back to " + level + ".");
+                "The maximum protocol level must be at least 1, but was " + level + ".");
         return with(b -> b.maxProtocolLevel = level);
     }
 
     /**
-     * Has this member, while it leads, remove whoever it has not heard of for so long: for clusters whose machines come and go
-     * unasked. Never done by default: a removed member has to join anew, and one that is only cut off is removed too. Whoever
-     * is needed for a quorum of those that answer is never removed. Ten election timeouts at least; a change of leader begins
-     * the count anew.
+     * Makes this member, while it is the leader, remove members that have been unresponsive for the given time.
+     * Intended for clusters whose hosts come and go without notice. Disabled by default, because a member that is only
+     * partitioned is removed too and must join again. A member that is needed for a quorum of responsive voters is
+     * never removed. The time is at least ten election timeouts, and the timer restarts when the leader changes.
      */
     public RaftOptions removeSilentAfter(Duration silence) {
-        require(silence.toMillis() >= 1, "A time-out is 1 ms or more.");
+        require(silence.toMillis() >= 1, "The timeout for removing unresponsive members must be at least 1 ms.");
         return with(b -> b.removeSilentAfter = silence);
     }
 
     /**
-     * Has the member carry out the commands of a machine: the log then belongs to the machines that are registered, and can
-     * neither be appended to nor compacted by hand. All members of a cluster register the same ones, from the beginning on; one
-     * that is added later begins empty.
+     * Registers a state machine. The registered state machines then own the log: the application can no longer append
+     * to it or compact it directly. All members of a cluster must register the same state machines from the start; one
+     * that is added later starts empty.
      *
-     * @param factory makes it as it is before the first command; called at each start of a member, and whenever the state comes
-     *     from another member, on one of this member's threads
-     * @throws IllegalArgumentException if one of that name is registered, or one whose name gives the same number
+     * @param factory creates the state machine in its initial state. Called on one of this member's threads at each
+     *     start, and whenever state is received from another member
+     * @throws IllegalArgumentException if a state machine with the same name, or a name that maps to the same id, is
+     *     already registered
      */
     public <C, R> RaftOptions machine(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {
         for (RegisteredMachine<?, ?> other : machines) {
             require(
                     other.type().id() != type.id(),
-                    "A machine '" + other.type().name() + "' is registered already, and '" + type.name()
-                            + "' has the same number (" + type.id() + "): give it another name.");
+                    "State machine '" + other.type().name() + "' is already registered, and '" + type.name()
+                            + "' maps to the same id (" + type.id() + "). Choose another name.");
         }
         require(
                 type.id() != MachineType.OPERATOR_ID,
-                "The name '" + type.name() + "' gives a number that is taken: give the machine another name.");
+                "The state machine name '" + type.name() + "' maps to a reserved id. Choose another name.");
         List<RegisteredMachine<?, ?>> all = new ArrayList<>(machines);
         all.add(new RegisteredMachine<>(type, factory));
         return with(b -> b.machines = List.copyOf(all));
     }
 
     /**
-     * When the log of machines is compacted: by default when it has grown as large as the latest snapshot, and to 64 MiB at
-     * least.
+     * Sets when a log with state machines is compacted. By default, it is compacted once it is as large as the latest
+     * snapshot and at least 64 MiB.
      */
     public RaftOptions compaction(CompactionPolicy policy) {
         return with(b -> b.compaction = policy);
     }
 
-    /** Makes the member's threads. Default: daemon threads named {@code pando-PORT-...}. */
+    /** Sets the factory for the member's threads. Default: daemon threads named {@code pando-PORT-...}. */
     public RaftOptions threadFactory(ThreadFactory factory) {
         return with(b -> b.threadFactory = factory);
     }
 
-    /** Null where it follows from the port. */
+    /** Returns the data directory, or null if it is derived from the port. */
     public @Nullable Path dataDir() {
         return dataDir;
     }
@@ -384,7 +397,7 @@ public final class RaftOptions {
         return ephemeral;
     }
 
-    /** Null where it follows from the address that is bound. */
+    /** Returns the advertised address, or null if it is derived from the bound address. */
     public @Nullable String advertise() {
         return advertise;
     }
@@ -393,7 +406,7 @@ public final class RaftOptions {
         return insecure;
     }
 
-    /** Null without TLS. */
+    /** Returns the TLS options, or null if TLS is disabled. */
     public @Nullable TlsOptions tls() {
         return tls;
     }
@@ -422,7 +435,7 @@ public final class RaftOptions {
         return segmentBytes;
     }
 
-    /** Null for the default. */
+    /** Returns the thread factory, or null for the default. */
     public @Nullable ThreadFactory threadFactory() {
         return threadFactory;
     }
@@ -431,32 +444,32 @@ public final class RaftOptions {
         return readReplica;
     }
 
-    /** 0 to 100. */
+    /** Returns the leadership priority, 0 to 100. */
     public int priority() {
         return priority;
     }
 
-    /** 0 where nothing is held back. */
+    /** Returns the cap on the protocol level, or 0 if there is none. */
     public int maxProtocolLevel() {
         return maxProtocolLevel;
     }
 
-    /** Null for never. */
+    /** Returns the time after which unresponsive members are removed, or null if they never are. */
     public @Nullable Duration removeSilentAfter() {
         return removeSilentAfter;
     }
 
-    /** In the order in which they were registered. */
+    /** Returns the state machines in registration order. */
     public List<RegisteredMachine<?, ?>> machines() {
         return machines;
     }
 
-    /** 0 for as fast as it can. */
+    /** Returns the snapshot transfer rate limit, or 0 if it is unlimited. */
     public long snapshotBytesPerSecond() {
         return snapshotBytesPerSecond;
     }
 
-    /** 0 for never. */
+    /** Returns the scrub rate, or 0 if scrubbing is disabled. */
     public long scrubBytesPerSecond() {
         return scrubBytesPerSecond;
     }
@@ -465,7 +478,7 @@ public final class RaftOptions {
         return compaction;
     }
 
-    /** Null if it replaces nobody. */
+    /** Returns the id of the member that this one replaces, or null if there is none. */
     public @Nullable MemberId replaces() {
         return replaces;
     }

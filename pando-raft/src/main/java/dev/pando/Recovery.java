@@ -5,49 +5,49 @@ import dev.pando.core.membership.MemberId;
 import java.nio.file.Path;
 
 /**
- * Makes a new cluster of one member's data, where the others are lost for good and no quorum of them will ever come back.
- * Opened by {@link RaftOptions#recovery}; the member must not run. Nothing is changed before {@link #run}.
+ * Creates a new cluster from one member's data after a quorum is permanently lost. Obtain an instance from
+ * {@link RaftOptions#recovery} while the member is stopped. Nothing is modified until {@link #run} is called.
  *
- * <p>What the lost majority had committed beyond {@link #lastIndex} is lost. What stands after {@link #commitIndex} may have
- * been committed or not: in the new cluster all of it is. So take the member whose last term, and then last index, is the
- * highest of those that are left. The others can't go on with their data: they belong to the cluster of before, whose members
- * the new cluster does not know; they join as new ones.
+ * <p>Entries that the lost majority committed after {@link #lastIndex} are lost. Entries after {@link #commitIndex} may
+ * or may not have been committed; the new cluster commits all of them. Therefore choose the surviving member with the
+ * highest last term and, among those, the highest last index. The other survivors cannot reuse their data, because it
+ * belongs to the old cluster; they must join as new members.
  */
 public interface Recovery extends AutoCloseable {
-    /** Whose data it is. */
+    /** Returns the id of the member that owns the data. */
     MemberId member();
 
-    /** The cluster that it belonged to. */
+    /** Returns the id of the cluster that the member belonged to. */
     ClusterId cluster();
 
-    /** The last entry that it has; 0 if it has none. */
+    /** Returns the index of the member's last entry, or 0 if it has none. */
     long lastIndex();
 
-    /** That entry's term. */
+    /** Returns the term of the member's last entry. */
     long lastTerm();
 
-    /** Up to here the entries are known to have been committed; more may have been. */
+    /** Returns the highest index known to be committed. Later entries may have been committed too. */
     long commitIndex();
 
     /**
-     * Copies the data to a folder beside it, then makes of it the only member of a cluster under a new id. If it fails, or the
-     * machine does, the data belongs to the cluster of before or to one that can't elect a leader yet: run it again. {@link
-     * RaftOptions#resume} starts the member afterwards.
+     * Copies the data to a sibling directory, then makes this member the only member of a cluster with a new id. If the
+     * call fails or the host crashes, the data belongs either to the old cluster or to one that cannot elect a leader
+     * yet; run the recovery again. Afterwards, start the member with {@link RaftOptions#resume}.
      *
-     * @return where the data of before is, and the new cluster's id
-     * @throws StorageFailedException if the disk failed, or has no room for the copy
+     * @return the location of the copy and the new cluster's id
+     * @throws StorageFailedException if the disk fails or has no space for the copy
      */
     Recovered run();
 
-    /** Lets go of the data. */
+    /** Releases the data directory. */
     @Override
     void close();
 
     /**
-     * What was done.
+     * The result of a recovery.
      *
      * @param cluster the new cluster's id
-     * @param aside where the data is as it was before
+     * @param aside the directory that holds a copy of the data from before the recovery
      */
     record Recovered(ClusterId cluster, Path aside) {}
 }

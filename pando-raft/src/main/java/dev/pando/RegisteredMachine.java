@@ -3,8 +3,8 @@ package dev.pando;
 import java.util.function.Supplier;
 
 /**
- * A machine that members are to have.
+ * A state machine registered with {@link RaftOptions#machine}.
  *
- * @param factory makes one as it is before the first command
+ * @param factory creates the state machine in its initial state
  */
 public record RegisteredMachine<C, R>(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {}

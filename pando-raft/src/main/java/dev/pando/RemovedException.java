@@ -1,6 +1,8 @@
 package dev.pando;
 
-/** This member was removed from its cluster by a committed change. Its data can't be used again: join as a new member. */
+/**
+ * A committed membership change removed this member from its cluster. Its data cannot be reused; join as a new member.
+ */
 public final class RemovedException extends RaftException {
     private static final long serialVersionUID = 1L;
 

@@ -3,21 +3,21 @@ package dev.pando;
 import java.util.Optional;
 
 /**
- * All that a consumer needs to get where the log is, and to go on: the current snapshot, and the entries after it. First the
- * snapshot's events, then {@link #entries}, which never end.
+ * The current snapshot and the entries after it, from which a consumer can rebuild its state and then follow the log.
+ * Read the snapshot's events first, then {@link #entries}, which continue indefinitely.
  */
 public interface Replay extends AutoCloseable {
 
-    /** Empty where nothing was ever compacted: then the entries begin with the first. */
+    /** Returns the snapshot, or empty if the log was never compacted; the entries then start at index 1. */
     Optional<Snapshot> snapshot();
 
     /**
-     * The entries after the snapshot. If that took so long that the log was compacted beyond its beginning meanwhile, they end
-     * with {@link CompactedException}, as for any slow listener: begin anew.
+     * Returns the entries after the snapshot. If they were compacted while the consumer was reading the snapshot, the
+     * listener ends with {@link CompactedException}, like any slow listener; start a new replay in that case.
      */
     Listener entries();
 
-    /** Closes both. */
+    /** Closes the snapshot and the listener. */
     @Override
     void close();
 }

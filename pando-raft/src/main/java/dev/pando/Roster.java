@@ -3,16 +3,16 @@ package dev.pando;
 import java.util.List;
 
 /**
- * Who belongs to the cluster: each member once.
+ * The membership of a cluster. Each member appears once.
  *
- * <p>Where several voters change at once, there is a roster in between: its voters are those of before and those of
- * after, since a majority of the one <em>and</em> of the other decides until the change is complete. Whoever goes, or
- * becomes a read replica, is among them for so long.
+ * <p>While several voters change at once (joint consensus), {@code voters} lists both the old and the new voters,
+ * because decisions need a majority of the old <em>and</em> of the new ones until the change completes. Members that
+ * are being removed or demoted to read replicas are listed as voters until then.
  *
- * @param index of the entry that says so; 0 before a joiner was told anything
- * @param voters whose majority elects leaders and commits entries
- * @param learners who receive the log and are not voters yet
- * @param replicas read replicas: who receive the log and stay without a vote
+ * @param index the index of the entry that defines this membership, or 0 if a joining member has not received one yet
+ * @param voters the members whose majority elects leaders and commits entries
+ * @param learners the members that receive the log and are not voters yet
+ * @param replicas the read replicas, which receive the log and remain non-voting
  */
 public record Roster(long index, List<Peer> voters, List<Peer> learners, List<Peer> replicas) {
     public Roster {
@@ -21,7 +21,7 @@ public record Roster(long index, List<Peer> voters, List<Peer> learners, List<Pe
         replicas = List.copyOf(replicas);
     }
 
-    /** Without read replicas. */
+    /** Creates a roster without read replicas. */
     public Roster(long index, List<Peer> voters, List<Peer> learners) {
         this(index, voters, learners, List.of());
     }

@@ -3,22 +3,24 @@ package dev.pando;
 import java.util.Iterator;
 
 /**
- * A snapshot, as {@link Log#compact} was given it: it takes the place of the log up to an index (§5.1). For one thread; it stays
- * as it is until it is closed, whatever snapshot is taken meanwhile.
+ * A snapshot of the events passed to {@link Log#compact}. It replaces the log up to an index (§5.1). Its content stays
+ * the same until it is closed, even if a newer snapshot is taken. Not thread-safe.
  */
 public interface Snapshot extends Iterable<byte[]>, AutoCloseable {
 
-    /** The last entry that it covers. */
+    /** Returns the index of the last entry that the snapshot covers. */
     long index();
 
-    /** That entry's term. */
+    /** Returns the term of the last entry that the snapshot covers. */
     long term();
 
     /**
-     * The events, in the order in which they were given; can be gone through once. What comes out has been checked.
+     * Returns the events in their original order. They can be iterated only once, and each is verified before it is
+     * returned.
      *
-     * @return an iterator that throws {@link StorageFailedException} where the snapshot is damaged, or can't be read. If the member goes on it
-     *     has another take its place, and says so ({@link MemberEvent.Kind#MENDED}): ask for that then
+     * @return an iterator that throws {@link StorageFailedException} if the snapshot is corrupt or unreadable. If the
+     *     member keeps running, it replaces the snapshot and reports {@link MemberEvent.Kind#MENDED}; open the new
+     *     snapshot then
      */
     @Override
     Iterator<byte[]> iterator();

@@ -1,8 +1,8 @@
 package dev.pando;
 
 /**
- * A change of the membership was made from a roster that is not the current one any more: somebody else has changed it
- * since. Nothing was done. Look at the current roster, and ask for what it still takes.
+ * A conditional membership change was rejected because the roster has changed since the caller read it. The request had
+ * no effect. Read the current roster and request the changes that are still needed.
  */
 public final class StaleRosterException extends NotDoneException {
     private static final long serialVersionUID = 1L;

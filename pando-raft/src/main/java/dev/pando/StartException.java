@@ -1,6 +1,6 @@
 package dev.pando;
 
-/** The member could not be started: the message says why and what to do. */
+/** The member could not be started. The message gives the reason and the remedy. */
 public final class StartException extends RaftException {
     private static final long serialVersionUID = 1L;
 

@@ -6,68 +6,74 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 /**
- * What a program makes of the log: each member has one, and all of them are the same after the same commands. Registered with
- * {@link RaftOptions#machine}, used through {@link Member#machine}.
+ * The application's replicated state and the deterministic logic that updates it. Each member has its own instance, and
+ * all instances have the same state after applying the same commands. Register a state machine with
+ * {@link RaftOptions#machine} and use it through {@link Member#machine}.
  *
- * <p>All methods are called by one thread of the member, one at a time, so that no locks are needed; a {@link View} alone is
- * written by another one, beside whatever comes next. They may take their time: neither elections nor the log wait for them,
- * only other machines of the member do.
+ * <p>One member thread calls all methods, one at a time, so no locking is needed. Only a {@link View} is written by
+ * another thread, concurrently with later calls. Slow methods delay the member's other state machines, but not
+ * elections or replication.
  *
- * @param <C> commands, and queries
- * @param <R> results of both
+ * @param <C> the type of commands and queries
+ * @param <R> the type of their results
  */
 public interface StateMachine<C, R> {
 
     /**
-     * Carries out a command: each once, in the order of the log. What becomes of it may depend on nothing but the commands so
-     * far, and on what comes with this one: no clock, no random numbers but {@link CommandContext#random}, no order of a hash
-     * table, nothing from outside. Otherwise members differ, and nobody notices.
+     * Applies a command. Each command is applied once, in log order. The effect and the result must depend only on the
+     * earlier commands, this command and its context. Do not use clocks, random numbers other than
+     * {@link CommandContext#random}, hash table iteration order or external input; otherwise members diverge
+     * undetected.
      *
-     * <p>An exception stops this member's machines before this command, until the operator has dealt with the cause (see
-     * {@link MachineHaltedException}); they begin anew then, so that nothing is left of it.
+     * <p>Any exception other than a rejection halts this member's state machines before this command until the operator
+     * fixes the cause (see {@link MachineHaltedException}). The state is then rebuilt, so no partial effect remains.
      *
-     * @return the result, for whoever submitted the command; never null; must not be changed by later commands
-     * @throws CommandRejectedException to refuse a command: that is a result like any other, on all members, and no error of
-     *     the machine. Check before anything is changed
+     * @return the result for the caller that submitted the command; must not be null or be modified by later commands
+     * @throws CommandRejectedException to reject the command. A rejection is a regular result on all members, not a
+     *     failure. Throw it before modifying any state
      */
     R apply(CommandContext context, C command);
 
     /**
-     * Answers a query. Must change nothing.
+     * Answers a query. Must not modify the state.
      *
-     * @return must not be changed by later commands
+     * @return the result; must not be modified by later commands
      */
     R query(C query);
 
     /**
-     * Writes all of the state. Commands wait meanwhile, on this member: a machine that grows large gives a {@link #view}
-     * instead. The stream need not be buffered, nor closed.
+     * Writes the whole state. This member applies no commands during the call, so a state machine with large state
+     * should implement {@link #view}. There is no need to buffer or close the stream.
      */
     void snapshot(OutputStream out) throws IOException;
 
     /**
-     * Becomes what was written by {@link #snapshot} or a view, on whichever member; what there was before is dropped.
+     * Replaces the whole state with one that {@link #snapshot} or a view wrote, possibly on another member.
      *
-     * @param in ends where the state ends; all of it is checked before the end is told, so that damage shows as an exception of
-     *     the stream. Need not be closed
-     * @throws IOException if it is not what it should be: the member stops
+     * @param in a stream that ends where the state ends. All data is verified before the stream reports its end, so
+     *     corruption surfaces as an exception from the stream. There is no need to close it
+     * @throws IOException if the data is invalid; the member then stops
      */
     void restore(InputStream in) throws IOException;
 
     /**
-     * The state as it is now, for a machine that can hand it out at once: as a copy of references to what never changes, or by
-     * copying on write. Written while commands go on.
+     * Returns a point-in-time view of the state, which is written to a snapshot while commands continue to be applied.
+     * Implement this method if the view is cheap to create, for example by copying references to immutable data or by
+     * copy-on-write.
      *
-     * @return by default none: then {@link #snapshot} is called, and commands wait until all is written
+     * @return the view, or empty (the default) to use {@link #snapshot}, which blocks commands until it returns
      */
     default Optional<View> view() {
         return Optional.empty();
     }
 
-    /** A state at one moment. */
+    /** A point-in-time view of the state. */
     @FunctionalInterface
     interface View {
-        /** Writes all of it, as {@link #snapshot} would have at that moment. Called once, by another thread than the machine's. */
+        /**
+         * Writes the whole state, as {@link #snapshot} would have when the view was created. Called once, on a thread
+         * other than the state machine thread.
+         */
         void writeTo(OutputStream out) throws IOException;
     }
 }

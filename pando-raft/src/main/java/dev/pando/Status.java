@@ -6,24 +6,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a cluster is doing, as one member sees it at one moment.
+ * The status of a cluster, as seen by one member at one point in time.
  *
- * @param cluster the cluster's identity
- * @param self who says so
- * @param term the latest term known
- * @param leader where known
- * @param commitIndex up to where the log is known to be committed
- * @param appliedIndex up to where it was handed to sessions and listeners here
- * @param lastIndex the last in this member's log
- * @param canCommit whether, as far as is known, an append would be committed now
- * @param rosterIndex the entry that the list of members is from
- * @param protocolLevel the protocol level that the cluster has reached: a version that does not know it can't take part. It rises by itself when
- *     all members know the next one
- * @param members voters, learners and read replicas, sorted by id
- * @param machines how the machines of this member are doing; empty if it has none
- * @param obstacle why no append would be committed now, for a person; empty if one would be
- * @param vitals what the member that says so measures of itself
- * @param events the latest that happened, as that member saw it, oldest first: at most {@value #MAX_EVENTS}
+ * @param cluster the cluster's id
+ * @param self the id of the reporting member
+ * @param term the latest known term
+ * @param leader the leader, if known
+ * @param commitIndex the highest index known to be committed
+ * @param appliedIndex the last index delivered to sessions and listeners on the reporting member
+ * @param lastIndex the last index in the reporting member's log
+ * @param canCommit whether an append could be committed now, as far as the reporting member knows
+ * @param rosterIndex the index of the entry that defines the list of members
+ * @param protocolLevel the cluster's current protocol level; a Pando version that does not support it cannot take part.
+ *     It rises automatically once all members support the next level
+ * @param members the voters, learners and read replicas, sorted by id
+ * @param machines the status of the reporting member's state machines, or empty if it has none
+ * @param obstacle a human-readable reason why appends cannot be committed now, or empty if they can
+ * @param vitals the reporting member's metrics
+ * @param events the reporting member's latest events, oldest first; at most {@value #MAX_EVENTS}
  */
 public record Status(
         ClusterId cluster,
@@ -41,7 +41,7 @@ public record Status(
         String obstacle,
         Vitals vitals,
         List<MemberEvent> events) {
-    /** How many events are kept. */
+    /** The maximum number of events that a status holds. */
     public static final int MAX_EVENTS = 100;
 
     public Status {
@@ -49,7 +49,7 @@ public record Status(
         events = List.copyOf(events);
     }
 
-    /** The last thing that failed, of those among the {@link #events}. */
+    /** Returns the latest failure among the {@link #events}. */
     public Optional<MemberEvent> lastFailure() {
         return events.stream()
                 .filter(event -> event.kind() == MemberEvent.Kind.FAILURE)
@@ -57,8 +57,9 @@ public record Status(
     }
 
     /**
-     * How many of the voters may be lost so that the others still commit: none of one or two, one of three or four, less those that
-     * are known to be unreachable already, which only a leader's status says. While several voters change at once it may be fewer.
+     * Returns how many more voters can fail while the cluster can still commit: 0 of one or two voters, 1 of three or
+     * four, and so on, minus the voters already known to be unreachable. Only a leader's status reports unreachable
+     * voters. During joint consensus the true number may be lower.
      */
     public int spareVoters() {
         int ofAll = (Members.of(this).roster().voters().size() - 1) / 2;
@@ -70,25 +71,27 @@ public record Status(
     }
 
     /**
-     * The protocol level that the cluster reaches once all members know it: the highest that any of them is known to know. Who does not is
-     * seen by its {@link MemberStatus#protocolLevel}.
+     * Returns the highest protocol level that any member is known to support. The cluster reaches that level once all
+     * members support it; {@link MemberStatus#protocolLevel} shows which ones do not.
      */
     public int nextProtocolLevel() {
         return members.stream().mapToInt(MemberStatus::protocolLevel).reduce(protocolLevel, Math::max);
     }
 
     /**
-     * How one member is doing.
+     * The status of one member.
      *
-     * @param id its identity
-     * @param address where it is reached
+     * @param id the member's id
+     * @param address the member's advertised address
      * @param role {@code leader}, {@code voter}, {@code learner} or {@code replica}
      * @param state {@code ok}, {@code probing}, {@code catching-up}, {@code unreachable} or {@code unknown}
-     * @param matchIndex up to where its log is durable and agrees with the leader's; -1 where not known
-     * @param lag entries that it is behind the leader; -1 where not known
-     * @param lastContactMs since the leader heard from it; -1 where not known
-     * @param roundTripMicros from a request of the leader until its answer, of late; that may take in a sync. -1 where not known
-     * @param protocolLevel the highest protocol level that it knows, or is held back to; -1 where not known
+     * @param matchIndex the highest index up to which the member's log is durable and matches the leader's, or -1 if
+     *     unknown
+     * @param lag the number of entries by which the member trails the leader, or -1 if unknown
+     * @param lastContactMs the time since the leader last heard from the member, or -1 if unknown
+     * @param roundTripMicros the recent time from a leader's request to the member's response, which may include an
+     *     fsync, or -1 if unknown
+     * @param protocolLevel the highest protocol level that the member supports or is capped at, or -1 if unknown
      */
     public record MemberStatus(
             MemberId id,
@@ -101,7 +104,10 @@ public record Status(
             long roundTripMicros,
             int protocolLevel) {
 
-        /** How much of the leader's log it has, from 0 to 100: what a learner has to catch up with. -1 where not known. */
+        /**
+         * Returns the percentage of the leader's log that the member has, 0 to 100, or -1 if unknown. This shows a
+         * learner's catch-up progress.
+         */
         public int percent() {
             if (matchIndex < 0 || lag < 0) {
                 return -1;

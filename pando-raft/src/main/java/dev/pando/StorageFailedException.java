@@ -1,6 +1,9 @@
 package dev.pando;
 
-/** A write or a sync failed, or something stored is damaged that is needed, and the member has stopped: what was not yet acknowledged may or may not be durable. See to the disk, then resume. */
+/**
+ * The member stopped because a write or an fsync failed, or because stored data that it needs is corrupt.
+ * Unacknowledged appends may or may not be durable. Fix the disk, then resume the member.
+ */
 public final class StorageFailedException extends RaftException {
     private static final long serialVersionUID = 1L;
 

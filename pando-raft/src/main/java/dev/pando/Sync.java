@@ -4,37 +4,39 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Makes reads of what a program built from the log linearizable: it says what it has applied, and waits for a barrier
- * before it reads.
+ * Provides linearizable reads of state that the application builds from the log itself. The application reports its
+ * progress with {@link #ack}. Before a read, it obtains a {@link #barrier} index and {@linkplain #await(long) waits}
+ * until it has applied that index.
  */
 public interface Sync {
 
     /**
-     * This program has applied the log up to and including this index. Never falls: a lower one is ignored.
+     * Reports that the application has applied the log up to and including this index. An index lower than an earlier
+     * one is ignored.
      */
     void ack(long index);
 
     /**
-     * An index such that whoever has applied the log up to it reads nothing stale: it includes everything committed
-     * before this call, anywhere (read index, §6.4).
+     * Returns an index that covers every entry committed in the cluster before this call (ReadIndex, §6.4). State that
+     * has applied the log up to that index is not stale.
      *
-     * @throws NoLeaderException if no leader could confirm it within {@link RaftOptions#appendTimeout}
+     * @throws NoLeaderException if no leader confirms the index within {@link RaftOptions#appendTimeout}
      */
     long barrier();
 
-    /** As {@link #barrier()}, without waiting. */
+    /** Asynchronous form of {@link #barrier()}. */
     CompletableFuture<Long> barrierAsync();
 
     /**
      * Waits until {@link #ack} has reached an index.
      *
-     * @throws NotDoneException if it did not within {@link RaftOptions#appendTimeout}
+     * @throws NotDoneException if the index is not reached within {@link RaftOptions#appendTimeout}
      */
     void await(long index);
 
-    /** As {@link #await(long)}, with a time limit of its own. */
+    /** Like {@link #await(long)}, with the given timeout. */
     void await(long index, Duration timeout);
 
-    /** As {@link #await(long)}, without a limit and without waiting. */
+    /** Asynchronous form of {@link #await(long)}, with no timeout. */
     CompletableFuture<Void> awaitAsync(long index);
 }

@@ -3,9 +3,9 @@ package dev.pando;
 import java.util.Optional;
 
 /**
- * A term and who leads in it, as far as this member knows.
+ * A Raft term and its leader, as known to this member.
  *
- * @param number grows with each election
- * @param leader empty while there is none, or none is known
+ * @param number the term number, which increases with each election
+ * @param leader the leader, or empty if there is none or it is unknown
  */
 public record Term(long number, Optional<Peer> leader) {}

@@ -1,16 +1,16 @@
 package dev.pando;
 
 /**
- * What a member measures of itself. Counts and totals begin with the start of the member and only grow: two readings make a
- * rate. -1 stands for what is not known, such as what a member of an earlier version does not say.
+ * A member's metrics. Counts and totals start when the member starts and only increase, so two readings give a rate. A
+ * value of -1 means unknown, for example when a member runs an older version that does not report the metric.
  *
- * @param uptimeMs since the member was started; the clock of {@link MemberEvent#atMs}
- * @param storage what is on its disk
- * @param appends what goes through its log
- * @param writes what it writes to its disk for that
- * @param elections what it has seen of elections
- * @param network its connections, to members and clients
- * @param waiting what is under way
+ * @param uptimeMs the time since the member started; the clock of {@link MemberEvent#atMs}
+ * @param storage log and snapshot metrics
+ * @param appends append throughput and commit latency
+ * @param writes disk write metrics
+ * @param elections election counts
+ * @param network metrics of the connections to members and clients
+ * @param waiting the amount of pending work
  */
 public record Vitals(
         long uptimeMs,
@@ -22,17 +22,17 @@ public record Vitals(
         Waiting waiting) {
 
     /**
-     * What is on a member's disk.
+     * Metrics of a member's log and snapshots.
      *
-     * @param firstIndex the first entry that is still in the log; one more than the last where there is none
-     * @param durableIndex up to where the log is on the disk
-     * @param logBytes of the log's entries, those included that are cut or covered by a snapshot and not yet deleted
-     * @param snapshotIndex up to where the current snapshot stands for the log; 0 where there is none
-     * @param snapshotBytes of the current snapshot
-     * @param snapshotsTaken by this member
-     * @param snapshotsReceived from other members, in the place of a log
-     * @param scrubbedBytes that were read to find damage, over and over
-     * @param repairs of damage that was found while the member ran
+     * @param firstIndex the first index still in the log, or the last index plus one if the log is empty
+     * @param durableIndex the last index that is durable on disk
+     * @param logBytes the size of the log's entries, including truncated or compacted entries that are not deleted yet
+     * @param snapshotIndex the last index that the current snapshot covers, or 0 if there is none
+     * @param snapshotBytes the size of the current snapshot
+     * @param snapshotsTaken the number of snapshots that this member took
+     * @param snapshotsReceived the number of snapshots received from other members in place of log entries
+     * @param scrubbedBytes the total bytes reread to detect corruption
+     * @param repairs the number of repairs of corruption found while the member was running
      */
     public record Storage(
             long firstIndex,
@@ -46,54 +46,54 @@ public record Vitals(
             long repairs) {}
 
     /**
-     * What goes through a member's log.
+     * Append throughput and commit latency.
      *
-     * @param count entries with users' data or commands that were committed, and reached this member
-     * @param bytes of these entries
-     * @param commit on the leader: from when entries came into its log until they were committed
+     * @param count the number of committed data and command entries that reached this member
+     * @param bytes the total size of those entries
+     * @param commit on the leader, the time from adding entries to its log until they are committed
      */
     public record Appends(long count, long bytes, Latency commit) {}
 
     /**
-     * What a member writes to its disk. Many entries go with one write, and one sync.
+     * Metrics of a member's log writes. Many entries share one write and one fsync.
      *
-     * @param bytes of entries
-     * @param sync of each write with its sync: what every append waits for
+     * @param bytes the total size of the entries written
+     * @param sync the duration of each write including its fsync, which every append waits for
      */
     public record Writes(long bytes, Latency sync) {}
 
     /**
-     * What a member has seen of elections.
+     * Election counts.
      *
-     * @param begun by this member, for a term of its own
-     * @param leaders how often it has seen somebody become leader, itself included
+     * @param begun the number of elections that this member started as a candidate
+     * @param leaders the number of times that this member saw any member, including itself, become the leader
      */
     public record Elections(long begun, long leaders) {}
 
     /**
-     * A member's connections, to members and clients.
+     * Metrics of a member's connections to other members and to clients.
      *
-     * @param connections that are open
-     * @param sentBytes over all connections so far
-     * @param receivedBytes over all connections so far
+     * @param connections the number of open connections
+     * @param sentBytes the total bytes sent on all connections
+     * @param receivedBytes the total bytes received on all connections
      */
     public record Network(long connections, long sentBytes, long receivedBytes) {}
 
     /**
-     * What is under way at a member.
+     * The amount of work pending on a member.
      *
-     * @param appends of its own callers, which have no answer yet
-     * @param uncommitted entries in its log that are not known to be committed
-     * @param unapplied entries that are committed, and were not yet handed to sessions and listeners
+     * @param appends the number of appends by local callers that await a response
+     * @param uncommitted the number of entries in the log that are not known to be committed
+     * @param unapplied the number of committed entries not yet delivered to sessions and listeners
      */
     public record Waiting(long appends, long uncommitted, long unapplied) {}
 
     /**
-     * How long something took. The percentiles are of the last half to whole minute, at most 7 % too high, and 0 where nothing
-     * came to pass in it.
+     * A latency distribution. The percentiles cover the last 30 to 60 seconds, overestimate by at most 7%, and are 0 if
+     * that window has no samples.
      *
-     * @param count how often, since the member was started
-     * @param totalMicros all times together
+     * @param count the number of samples since the member started
+     * @param totalMicros the sum of all samples
      */
     public record Latency(
             long count,

@@ -1,7 +1,7 @@
 /**
- * What a program uses: {@link dev.pando.Raft} starts and joins members, {@link dev.pando.Member} is one,
- * {@link dev.pando.Log} is appended to and listened to, {@link dev.pando.Sync} makes reads linearizable, and
- * {@link dev.pando.PandoClient} does it from outside.
+ * Pando's public API. {@link dev.pando.Raft} starts, joins and resumes a {@link dev.pando.Member}.
+ * {@link dev.pando.Log} appends and streams entries, and {@link dev.pando.Sync} makes reads linearizable.
+ * {@link dev.pando.PandoClient} accesses a cluster from a process that is not a member.
  */
 @NullMarked
 package dev.pando;

@@ -268,7 +268,7 @@ final class MachinesTest {
         RaftOptions options = Raft.options().machine(WordCount.TYPE, WordCount::new);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options.machine(WordCount.TYPE, WordCount::new))
-                .withMessageContaining("'words' is registered already");
+                .withMessageContaining("'words' is already registered");
         assertThatIllegalArgumentException().isThrownBy(() -> new MachineType<>(" ", LONGS, LONGS));
     }
 }

@@ -115,7 +115,7 @@ final class TransferAndRemovalTest {
                             before.status().leader().map(id -> target.self().id()));
             assertThatThrownBy(() -> client.transferLeadership(new MemberId(1, 2)))
                     .isInstanceOf(NotDoneException.class)
-                    .hasMessageStartingWith("Leadership was not handed over: There is no other voter ");
+                    .hasMessageStartingWith("Leadership was not transferred: There is no other voter ");
         }
     }
 

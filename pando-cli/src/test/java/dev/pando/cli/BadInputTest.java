@@ -121,7 +121,7 @@ final class BadInputTest {
         String data = folder.resolve("tls").toString();
         assertThat(cli.run(and(files, "start", "--listen", ":0", "--data", data, "--insecure")))
                 .isEqualTo(2);
-        assertSaid("insecure() (--insecure) is to do without TLS");
+        assertSaid("insecure() (--insecure) disables TLS");
         assertThat(cli.run(and(files, "start", "--listen", ":0", "--data", data)))
                 .isEqualTo(1);
         assertSaid(none + " does not exist");

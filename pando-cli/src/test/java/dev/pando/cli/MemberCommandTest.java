@@ -138,11 +138,11 @@ final class MemberCommandTest {
             delimiter = '|',
             value = {
                 "--priority 101       | 101",
-                "--max-protocol-level 0 | Protocol levels begin with 1",
+                "--max-protocol-level 0 | The maximum protocol level must be at least 1",
                 "--compact-after 1MiB | --compact-after is for a member with a --map",
-                "--map m --compact-after 0 | A log is compacted after 1 byte or more, not 0",
-                "--segment 1KiB       | A segment has 8 KiB to 1 GiB, not 1024 bytes",
-                "--snapshot-rate 1KiB | A snapshot is given at 256 KiB/s or more"
+                "--map m --compact-after 0 | The compaction threshold must be at least 1 byte, but was 0",
+                "--segment 1KiB       | The segment size must be 8 KiB to 1 GiB, but was 1024 bytes",
+                "--snapshot-rate 1KiB | The snapshot transfer rate must be at least 256 KiB/s"
             })
     void whatTheLibraryRefusesIsWrongUsage(String option, String message) {
         List<String> arguments = new ArrayList<>(List.of("start", "--listen", ":1", "--data", "/d"));

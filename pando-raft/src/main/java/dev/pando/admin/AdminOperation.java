@@ -8,14 +8,14 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that a cluster is to do to itself.
+ * An admin operation (a membership change or a leadership transfer) and its retry rules.
  *
- * @param undone a sentence without its end, which says that it did not come about
- * @param isRepeatable whether asking again does no harm although it may have come about
- * @param isRefusalSure whether a leader that loses its office, and says so, has not begun it; changes of the membership may
- *     be in its successor's log
- * @param isRefusalFinal whether who refuses it for good says too that nothing came of having asked before
- * @param request makes the request, of the id that it gets
+ * @param undone the start of an error message, without a final period, stating that the operation did not take effect
+ * @param isRepeatable whether a retry is safe even if the operation may already have taken effect
+ * @param isRefusalSure whether a rejection by a leader that has lost leadership proves that it did not start the
+ *     operation. False for membership changes, which may already be in the next leader's log
+ * @param isRefusalFinal whether a permanent rejection also proves that no earlier attempt took effect
+ * @param request builds the request packet for a request id
  */
 public record AdminOperation(
         String undone,
@@ -30,7 +30,7 @@ public record AdminOperation(
                 "Member " + member.brief() + " was not removed",
                 true,
                 false,
-                true, // it is still there
+                true, // a rejection means that the member is still in the cluster
                 id -> new Packet.Reconfigure(id, removal, false));
     }
 
@@ -39,14 +39,14 @@ public record AdminOperation(
                 "The membership was not changed",
                 true,
                 false,
-                false, // others may have changed it once more
+                false, // another caller may have changed the membership after an earlier attempt succeeded
                 id -> new Packet.Reconfigure(id, wanted, false));
     }
 
-    /** @param target null for any other voter */
+    /** @param target the new leader, or null for any other voter */
     public static AdminOperation transfer(@Nullable MemberId target) {
         return new AdminOperation(
-                "Leadership was not handed over",
+                "Leadership was not transferred",
                 target != null,
                 true,
                 true,

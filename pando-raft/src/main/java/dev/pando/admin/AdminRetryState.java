@@ -11,46 +11,47 @@ import dev.pando.transport.Packet.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An order that is not answered for good yet: whether it may have come about, and what that makes of what is said about it.
- * Owned by a loop, but for {@link #closed}.
+ * The retry state of one pending admin operation. Tracks whether the operation may have taken effect, and from that
+ * decides whether a failure leads to a retry or to an exception. Confined to one event loop, except for
+ * {@link #closed}.
  */
 public final class AdminRetryState {
     private final AdminOperation order;
 
-    /** The last request is not answered. */
+    /** Whether the latest request is still waiting for a response. */
     private volatile boolean isAwaiting;
 
-    /** An earlier one may come about although nobody has said that it has. */
+    /** Whether an earlier request may take effect although it was never confirmed. */
     private volatile boolean mayHaveBegun;
 
-    /** What was said last by those who could not do it. */
+    /** The latest rejection, for error messages. */
     private @Nullable Refusal trouble;
 
     public AdminRetryState(AdminOperation order) {
         this.order = order;
     }
 
-    /** A request that is sent now. */
+    /** Returns the packet for an attempt that the caller is about to send. */
     public Packet request(long id) {
         isAwaiting = true;
         return order.request().apply(id);
     }
 
-    /** Whether the last request is not answered. */
+    /** Returns whether the latest request is still waiting for a response. */
     public boolean isAwaiting() {
         return isAwaiting;
     }
 
-    /** It could not be sent. */
+    /** Records that the latest request could not be sent. */
     public void notSent() {
         isAwaiting = false;
     }
 
     /**
-     * It was refused.
+     * Records a rejection.
      *
-     * @param wasSent whether anybody may have begun it; otherwise nobody knew whom to ask
-     * @return what whoever waits is told; null if it is to be asked for again
+     * @param wasSent whether a member may have started the operation; false if there was no known leader to send it to
+     * @return the exception for the caller, or null to retry
      */
     public @Nullable RaftException refused(Refusal refusal, boolean wasSent) {
         isAwaiting = false;
@@ -58,7 +59,7 @@ public final class AdminRetryState {
         boolean isStale = refusal.code() == Refusal.Code.STALE;
         if (isStale || refusal.code() == Refusal.Code.INVALID) {
             if (mayHaveBegun && !order.isRefusalFinal()) {
-                return unknown("An earlier request was lost, and this one was refused: " + refusal.detail());
+                return unknown("An earlier attempt got no response, and the retry was rejected: " + refusal.detail());
             }
             String why = order.undone() + ": " + refusal.detail();
             return isStale ? new StaleRosterException(why) : new NotDoneException(why);
@@ -68,10 +69,10 @@ public final class AdminRetryState {
     }
 
     /**
-     * The answer is lost, or did not say how it ended.
+     * Records that the response was lost or did not report the outcome.
      *
-     * @param why a sentence
-     * @return what whoever waits is told; null if it is to be asked for again
+     * @param why the reason, as a full sentence
+     * @return the exception for the caller, or null to retry
      */
     public @Nullable RaftException lost(String why) {
         boolean isAsked = isAwaiting;
@@ -81,39 +82,41 @@ public final class AdminRetryState {
     }
 
     /**
-     * Nobody waits any longer.
+     * Returns the exception for a caller whose timeout has elapsed.
      *
-     * @param limit for how long somebody did
-     * @param more what else is known, beginning with a space, or empty
+     * @param limit the timeout, as text
+     * @param more further details starting with a space, or an empty string
      */
     public RaftException outOfTime(String limit, String more) {
         Refusal last = trouble;
-        String said = (last == null ? "" : " It was said last: " + last.detail()) + more;
+        String said = (last == null ? "" : " Last response: " + last.detail()) + more;
         if (isAwaiting || mayHaveBegun) {
-            return unknown("Nobody said within " + limit + " how it ended." + said);
+            return unknown("The outcome was not reported within " + limit + "." + said);
         }
         return last != null && last.code() == Refusal.Code.BUSY
                 ? new NotDoneException(order.undone() + " within " + limit + "." + said)
-                : new NoLeaderException(order.undone() + ": no leader could be asked within " + limit + "." + said);
+                : new NoLeaderException(order.undone() + ": no leader was reached within " + limit + "." + said);
     }
 
     /**
-     * Whoever asked has stopped. Called by any thread.
+     * Returns the exception for a caller whose member or client has stopped. May be called by any thread.
      *
-     * @param who the beginning of a sentence: "The member"
+     * @param who the subject of a sentence, such as "The member"
      */
     public RaftException closed(String who, @Nullable Throwable cause) {
         Throwable why = cause == null ? new ClosedException(who + " is closed.") : cause;
         return isAwaiting || mayHaveBegun
                 ? new OutcomeUnknownException(
                         order.undone() + " as far as is known. " + who
-                                + " stopped before it was answered. It may have come about, or may yet.",
+                                + " stopped before a response arrived."
+                                        + " The operation may have taken effect or still may.",
                         why)
                 : new ClosedException(order.undone() + ", and will not be. " + who + " is closed.", why);
     }
 
     private OutcomeUnknownException unknown(String why) {
         return new OutcomeUnknownException(order.undone() + " as far as is known. " + why
-                + " It may have come about, or may yet: see who belongs to the cluster and who leads, then ask again.");
+                + " The operation may have taken effect or still may."
+                        + " Check the current members and leader before retrying.");
     }
 }

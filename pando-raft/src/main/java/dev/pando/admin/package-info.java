@@ -1,6 +1,6 @@
 /**
- * What members and clients want a cluster to do to itself: change its membership, hand leadership over. What to make of the
- * answers is the same for both, and stands here; how they ask is their own.
+ * Admin operations: membership changes and leadership transfers. Members and clients share the rules here for
+ * interpreting responses, but each sends the requests in its own way.
  */
 @NullMarked
 package dev.pando.admin;

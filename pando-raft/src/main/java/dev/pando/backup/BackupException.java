@@ -2,7 +2,7 @@ package dev.pando.backup;
 
 import java.io.IOException;
 
-/** What was taken for a backup is none, or a damaged one. */
+/** Thrown when a file is not a backup, or is a backup that cannot be read. */
 public final class BackupException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a backup, entry by entry, and checks all of it. For one thread. */
+/** Reads a backup entry by entry and verifies all of it. Not thread-safe. */
 public final class BackupReader implements AutoCloseable {
     private final String name;
     private final CheckedInputStream checked;
@@ -30,19 +30,19 @@ public final class BackupReader implements AutoCloseable {
     private int level = ProtocolLevel.LOWEST;
     private boolean isAtEnd;
 
-    /** Where a backup is. */
+    /** The location of a backup. */
     public interface Source {
-        /** From its first byte on; may be called more than once. */
+        /** Opens the backup at its first byte. May be called more than once. */
         InputStream open() throws IOException;
 
-        /** For messages. */
+        /** Returns the backup's name, for error messages. */
         String name();
     }
 
     /**
-     * What a backup has in it.
+     * A summary of a backup's content.
      *
-     * @param level the protocol level that the log has reached: what is in it may need that
+     * @param level the protocol level that the log reached, which may be needed to read its entries
      */
     public record Summary(ClusterId cluster, long lastIndex, long lastTerm, long lastTimeMs, int level) {}
 
@@ -52,14 +52,14 @@ public final class BackupReader implements AutoCloseable {
         this.in = new DataInputStream(checked);
         byte[] magic = in.readNBytes(BackupFormat.magic().length);
         if (!Arrays.equals(magic, BackupFormat.magic())) {
-            throw new BackupException(name + " is no backup: it does not begin like one.");
+            throw new BackupException(name + " is not a Pando backup: it has no backup header.");
         }
         try {
             int format = in.readInt();
             if (format != BackupFormat.FORMAT) {
                 throw new BackupException(name + " is a backup of format " + format
-                        + "; this version knows only format " + BackupFormat.FORMAT
-                        + ". It was made by a newer version of Pando: restore it with that one.");
+                        + "; this version supports only format " + BackupFormat.FORMAT
+                        + ". It was made by a newer version of Pando: restore it with that version.");
             }
             cluster = new ClusterId(in.readLong(), in.readLong());
         } catch (EOFException e) {
@@ -67,7 +67,7 @@ public final class BackupReader implements AutoCloseable {
         }
     }
 
-    /** @throws BackupException if it does not begin like a backup of a format that is known */
+    /** @throws BackupException if the source does not start with a backup header of a supported format */
     public static BackupReader open(Source source) throws IOException {
         InputStream stream = source.open();
         try {
@@ -79,9 +79,9 @@ public final class BackupReader implements AutoCloseable {
     }
 
     /**
-     * Reads it to its end.
+     * Reads and verifies the whole backup.
      *
-     * @throws BackupException if anything is wrong with it: says what, and where
+     * @throws BackupException if the backup is invalid; the message gives the problem and its position
      */
     public static Summary check(Source source) throws IOException {
         try (BackupReader reader = open(source)) {
@@ -94,9 +94,9 @@ public final class BackupReader implements AutoCloseable {
     }
 
     /**
-     * The next entry; null at the end, which has been checked then.
+     * Returns the next entry, or null once the end has been reached and verified.
      *
-     * @throws BackupException if the backup is damaged or cut off
+     * @throws BackupException if the backup is corrupt or truncated
      */
     public @Nullable LogEntry next() throws IOException {
         if (isAtEnd) {
@@ -110,9 +110,9 @@ public final class BackupReader implements AutoCloseable {
                 return null;
             }
             if (length < LogEntry.HEADER_BYTES || length > LogEntry.HEADER_BYTES + LogEntry.MAX_PAYLOAD_BYTES) {
-                throw damaged("the entry after " + lastIndex + " claims an impossible length of " + length + " bytes");
+                throw damaged("the entry after " + lastIndex + " has an invalid length of " + length + " bytes");
             }
-            byte[] rest = in.readNBytes(length - Integer.BYTES); // makes room as it comes, whatever is claimed
+            byte[] rest = in.readNBytes(length - Integer.BYTES); // allocates as data arrives, not by claimed length
             if (rest.length < length - Integer.BYTES) {
                 throw new EOFException();
             }
@@ -123,7 +123,7 @@ public final class BackupReader implements AutoCloseable {
         } catch (UnknownEntryException e) {
             throw tooNew(lastIndex + 1, e);
         } catch (InvalidEntryException e) {
-            throw damaged("the entry after " + lastIndex + " is not whole: " + e.getMessage());
+            throw damaged("the entry after " + lastIndex + " is invalid: " + e.getMessage());
         }
     }
 
@@ -149,10 +149,10 @@ public final class BackupReader implements AutoCloseable {
         }
     }
 
-    /** Checksums are right: it is as it was written, and nothing is lost. */
+    /** Reports an entry that has a valid checksum but needs a newer version. The backup itself is intact. */
     private BackupException tooNew(long index, Exception cause) {
         return new BackupException(
-                name + " can't be read from entry " + index + " on: " + cause.getMessage()
+                name + " cannot be read from entry " + index + " on: " + cause.getMessage()
                         + " Restore it with the version of Pando that wrote it, or a newer one.",
                 cause);
     }
@@ -162,10 +162,10 @@ public final class BackupReader implements AutoCloseable {
         long term = in.readLong();
         int computed = (int) checked.getChecksum().getValue();
         if (in.readInt() != computed || index != lastIndex || term != lastTerm) {
-            throw damaged("its end does not fit what stands before it");
+            throw damaged("its trailer does not match its content");
         }
         if (in.read() >= 0) {
-            throw damaged("more follows on its end");
+            throw damaged("there is extra data after its trailer");
         }
         if (lastIndex == 0) {
             throw new BackupException(name + " has no entries.");
@@ -174,13 +174,13 @@ public final class BackupReader implements AutoCloseable {
 
     private BackupException cutOff(EOFException cause) {
         return new BackupException(
-                name + " is cut off after entry " + lastIndex
-                        + ": it was not written to its end, or copied only in part.",
+                name + " is truncated after entry " + lastIndex
+                        + ": it was not written or copied completely.",
                 cause);
     }
 
     private BackupException damaged(String how) {
-        return new BackupException(name + " is damaged: " + how + ".");
+        return new BackupException(name + " is corrupt: " + how + ".");
     }
 
     @Override

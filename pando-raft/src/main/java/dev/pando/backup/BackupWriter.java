@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
-/** Writes a backup, entry by entry. For one thread. */
+/** Writes a backup entry by entry. Not thread-safe. */
 public final class BackupWriter {
     private final CheckedOutputStream checked;
     private final DataOutputStream out;
@@ -17,7 +17,7 @@ public final class BackupWriter {
     private long lastTerm;
     private long bytes;
 
-    /** Begins a backup of a cluster's log. The stream is flushed at the end, and not closed. */
+    /** Starts a backup of a cluster's log. {@link #finish} flushes the stream but does not close it. */
     public BackupWriter(OutputStream target, ClusterId cluster) throws IOException {
         checked = new CheckedOutputStream(target, new CRC32C());
         out = new DataOutputStream(checked);
@@ -28,10 +28,10 @@ public final class BackupWriter {
         bytes = BackupFormat.magic().length + Integer.BYTES + 2L * Long.BYTES;
     }
 
-    /** @throws IllegalArgumentException if it does not follow on the last one */
+    /** @throws IllegalArgumentException if the entry does not directly follow the previous one */
     public void write(LogEntry entry) throws IOException {
         if (entry.index() != lastIndex + 1 || entry.term() < lastTerm) {
-            throw new IllegalArgumentException(entry + " does not follow on " + lastIndex + ".");
+            throw new IllegalArgumentException(entry + " does not follow entry " + lastIndex + ".");
         }
         ByteBuffer record = entry.record();
         byte[] copy = new byte[record.remaining()];
@@ -42,7 +42,7 @@ public final class BackupWriter {
         lastTerm = entry.term();
     }
 
-    /** Writes the end, without which a backup is none. */
+    /** Writes the trailer, without which the backup is invalid. */
     public void finish() throws IOException {
         out.writeInt(0);
         out.writeLong(lastIndex);
@@ -60,7 +60,7 @@ public final class BackupWriter {
         return lastTerm;
     }
 
-    /** How many were written. */
+    /** Returns the number of bytes written. */
     public long bytes() {
         return bytes;
     }

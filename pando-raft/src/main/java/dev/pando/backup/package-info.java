@@ -1,4 +1,4 @@
-/** The file that a cluster's log is backed up to: written by clients, read by members that are made of it. */
+/** The backup file format. Clients write backups, and a member reads one when it is restored. */
 @NullMarked
 package dev.pando.backup;
 

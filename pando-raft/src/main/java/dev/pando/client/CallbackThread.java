@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread for the code that callers attach to futures, so that it holds up neither the loop nor the network. What
- * comes when it is closed runs on whoever brings it.
+ * A single thread that runs the actions that callers attach to futures, so that they block neither the event loop nor
+ * the network. Tasks submitted after it is closed run on the submitting thread.
  */
 final class CallbackThread implements Executor {
     private final ThreadPoolExecutor executor;
@@ -43,7 +43,7 @@ final class CallbackThread implements Executor {
         executor.execute(task);
     }
 
-    /** The thread ends when it has run what it was given. */
+    /** Lets the thread end once it has run the queued tasks. */
     void close() {
         executor.shutdown();
     }

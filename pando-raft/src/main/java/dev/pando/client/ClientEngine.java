@@ -39,11 +39,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole client without its threads: takes what callers ask for, from any thread and without ever waiting, and does it
- * on the loop. Everything that it touches is given to it, so that it runs as well on virtual time.
+ * The non-blocking core of a client. It accepts calls from any thread and executes them on the event loop. The loop,
+ * transport and random source are injected, so it also runs on virtual time.
  */
 final class ClientEngine implements FailoverConnection.Owner {
-    /** How long a client's session lives when nothing is heard of it. */
+    /** How long a client's session may be idle before it expires. */
     static final long SESSION_TTL_MS = TimeUnit.MINUTES.toMillis(15);
 
     private final ClientLoop loop;
@@ -52,7 +52,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     private final KnownAddresses addresses;
     private final PendingLimiter room;
 
-    // Touched only on the loop.
+    // Accessed only on the loop.
     private final FailoverConnection link;
     private final AppendCompleter outcomes;
     private final ClientAppender appends;
@@ -63,19 +63,19 @@ final class ClientEngine implements FailoverConnection.Owner {
     private @Nullable CompletableFuture<FailoverConnection.Peer> connecting;
     private long lastRequestId = FailoverConnection.PING;
 
-    // Touched by any thread.
+    // Accessed by any thread.
     private final ConcurrentLinkedQueue<ClientAppend> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDrainDue = new AtomicBoolean();
     private final Map<Long, CompletableFuture<?>> calls = new ConcurrentHashMap<>();
     private final AtomicLong lastCall = new AtomicLong();
     private final Set<TailStream> tails = ConcurrentHashMap.newKeySet();
 
-    /** Set by the loop before it ends what is pending: what comes later is ended by whoever brought it. */
+    /** Set by the loop before it fails the pending calls. A thread that submits a call later fails that call itself. */
     private volatile @Nullable ClosedException closed;
 
     /**
-     * @param callbacks runs what callers have attached to the futures of their appends
-     * @param sessionTtlMs how long its session lives, in replicated time, when nothing is heard of it
+     * @param callbacks runs the actions that callers attach to the futures of their appends
+     * @param sessionTtlMs how long the session may be idle before it expires, in replicated time
      */
     ClientEngine(
             ClientLoop loop,
@@ -98,20 +98,23 @@ final class ClientEngine implements FailoverConnection.Owner {
         this.orders = new AdminRequests(loop, link, this::nextRequestId, addresses);
     }
 
-    /** Connects to the first member that answers. Futures of this class complete on the loop: nothing may wait there. */
+    /**
+     * Connects to the first member that responds. This class completes its futures on the loop, so dependent actions
+     * must not block.
+     */
     CompletableFuture<FailoverConnection.Peer> connect(long limitNanos) {
         return call(connected -> {
             connecting = connected;
             ClientLoop.Timer limit = loop.schedule(
                     limitNanos,
-                    () -> endConnecting("No member answered within " + TimeUnit.NANOSECONDS.toMillis(limitNanos)
+                    () -> endConnecting("No member responded within " + TimeUnit.NANOSECONDS.toMillis(limitNanos)
                             + " ms at " + addresses.given() + "."));
             afterwards(connected, limit::cancel);
             link.need();
         });
     }
 
-    /** Room has been taken for it. */
+    /** Queues an append. The caller must already have acquired capacity for it from the limiter. */
     void submit(ClientAppend append) {
         inbox.add(append);
         if (isDrainDue.compareAndSet(false, true)) {
@@ -123,7 +126,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         }
     }
 
-    /** The caller doesn't want it any more; false if it was sent, so that it can't be withdrawn. */
+    /** Withdraws an append that the caller no longer wants. Returns false if it was already sent or withdrawn. */
     boolean withdraw(ClientAppend append) {
         boolean isWithdrawn = append.withdraw();
         if (isWithdrawn) {
@@ -158,9 +161,9 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     /**
-     * Asks a machine; its answer is as members write it.
+     * Queries a state machine and returns the encoded result.
      *
-     * @param limitNanos {@link Long#MAX_VALUE} for none
+     * @param limitNanos the timeout, or {@link Long#MAX_VALUE} for none
      */
     CompletableFuture<byte[]> query(MachineType<?, ?> machine, byte[] query, Consistency consistency, long limitNanos) {
         return call(answer -> {
@@ -169,7 +172,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         });
     }
 
-    /** Why commands that wait do so, for messages; empty where it is not known. */
+    /** Returns why pending commands are stalled, for error messages; empty if unknown. */
     String whyHalted() {
         return appends.whyHalted();
     }
@@ -185,7 +188,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         return tail.buffer();
     }
 
-    /** Has the member leave that this is connected to, or was last. */
+    /** Makes the member that the client is, or was last, connected to leave its cluster. */
     CompletableFuture<@Nullable Void> leave() {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> left) -> {
             FailoverConnection.Peer peer = link.peer();
@@ -200,7 +203,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         });
     }
 
-    /** Has the cluster do something to itself. */
+    /** Runs an admin operation. */
     CompletableFuture<@Nullable Void> order(AdminOperation order) {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> done) -> {
             orders.give(order, done);
@@ -209,9 +212,9 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     /**
-     * Ends everything that is pending, then the loop.
+     * Fails all pending calls, then stops the loop.
      *
-     * @param cause null where the caller has closed it
+     * @param cause the failure that stops the client, or null if the application closed it
      */
     CompletableFuture<@Nullable Void> close(@Nullable Throwable cause) {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<@Nullable Void>();
@@ -247,7 +250,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     @Override
     public void notReached() {
         if (connecting != null && addresses.allRefused()) {
-            endConnecting("No member lets this client in.");
+            endConnecting("Every member rejected this client.");
         }
     }
 
@@ -333,7 +336,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         }
     }
 
-    /** Not sent, and won't be. */
+    /** Fails the queued appends, none of which has been sent. */
     private void refuseInbox(ClosedException why) {
         for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
             if (append.withdraw()) {
@@ -352,7 +355,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         return ++lastRequestId;
     }
 
-    /** Runs a task on the loop that completes the future; if the loop runs no more, the future has failed. */
+    /** Runs a task on the loop that completes the returned future. The future fails if the client is closed. */
     private <T extends @Nullable Object> CompletableFuture<T> call(Consumer<CompletableFuture<T>> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         long number = lastCall.incrementAndGet();

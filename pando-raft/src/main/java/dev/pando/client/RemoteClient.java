@@ -49,8 +49,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What callers see of a client: gives their calls to a {@link ClientEngine} and, where they ask for it, waits. Owns the
- * engine's thread, the thread for callbacks, and the transport.
+ * The {@link PandoClient} implementation. It passes calls to a {@link ClientEngine} and blocks the calling thread for
+ * synchronous methods. It owns the engine's thread, the callback thread and the transport.
  */
 public final class RemoteClient implements PandoClient {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteClient.class);
@@ -70,7 +70,7 @@ public final class RemoteClient implements PandoClient {
     private final ClientEngine engine;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    /** From the first member's welcome; members agree on it. */
+    /** Taken from the first member's handshake; all members have the same value. */
     private volatile int maxEntryBytes;
 
     private RemoteClient(KnownAddresses addresses, Transport transport, RandomGenerator random) {
@@ -86,9 +86,9 @@ public final class RemoteClient implements PandoClient {
     /**
      * Connects over TCP.
      *
-     * @param tls null for connections without
-     * @throws IllegalArgumentException if an address is none, or a file for TLS can't be used
-     * @throws dev.pando.NoLeaderException if no member answers within the time limit
+     * @param tls the TLS options, or null for plaintext
+     * @throws IllegalArgumentException if an address is malformed or a TLS file is unusable
+     * @throws dev.pando.NoLeaderException if no member responds within the timeout
      */
     public static RemoteClient overTcp(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
         KnownAddresses addresses = new KnownAddresses(via);
@@ -97,10 +97,10 @@ public final class RemoteClient implements PandoClient {
     }
 
     /**
-     * Connects over a transport.
+     * Connects over the given transport.
      *
-     * @param transport belongs to the client from now on, which closes it
-     * @param random draws the session's id: no two clients may have the same one
+     * @param transport owned, and eventually closed, by the client
+     * @param random generates the session id, which must be unique among clients
      */
     static RemoteClient connect(
             KnownAddresses addresses, Duration timeout, Transport transport, RandomGenerator random) {
@@ -108,7 +108,7 @@ public final class RemoteClient implements PandoClient {
         try {
             client.loop.start();
             client.maxEntryBytes = client.await(
-                            client.engine.connect(TimeUnit.NANOSECONDS.convert(timeout)), "connected to a member")
+                            client.engine.connect(TimeUnit.NANOSECONDS.convert(timeout)), "a connection to a member")
                     .maxEntryBytes();
             return client;
         } catch (Throwable failure) {
@@ -136,7 +136,7 @@ public final class RemoteClient implements PandoClient {
         return submit(append, append.result(), APPEND_LIMIT_NANOS);
     }
 
-    /** Submits it, and waits for what comes of it. */
+    /** Submits an append and waits for its result. */
     private <T> T submit(ClientAppend append, CompletableFuture<T> answer, long limitNanos) {
         long deadline = System.nanoTime() + limitNanos;
         enter(append, limitNanos);
@@ -147,7 +147,8 @@ public final class RemoteClient implements PandoClient {
             throw unwrapped(e);
         } catch (TimeoutException e) {
             String why =
-                    "No answer came within " + seconds(limitNanos) + "." + engine.whyHalted() + addresses.troubles();
+                    "No response arrived within " + seconds(limitNanos) + "." + engine.whyHalted()
+                            + addresses.troubles();
             return giveUp(append, answer, why, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -165,13 +166,16 @@ public final class RemoteClient implements PandoClient {
         return new RemoteMachine<>(type, this);
     }
 
-    /** Submits a command, and waits for its outcome. */
+    /** Submits a command and waits for its encoded outcome. */
     byte[] submit(int machine, byte[] command, long limitNanos) {
         ClientCommand pending = new ClientCommand(machine, command, true);
         return submit(pending, pending.outcome(), limitNanos);
     }
 
-    /** Submits a command without waiting. The outcome completes on the callback thread; cancelling it withdraws the command. */
+    /**
+     * Submits a command asynchronously. The future completes on the callback thread; cancelling it withdraws the
+     * command if it has not been sent.
+     */
     CompletableFuture<byte[]> submitAsync(int machine, byte[] command) {
         ClientCommand pending = new ClientCommand(machine, command, false);
         try {
@@ -185,34 +189,34 @@ public final class RemoteClient implements PandoClient {
                     isClosed.get()
                             ? closed()
                             : new OverloadedException(
-                                    "As much is pending as a client may have under way: " + MAX_PENDING
-                                            + " commands and payloads, or " + MAX_PENDING_BYTES
-                                            + " bytes. Wait for some of them, then submit again."));
+                                    "The client has reached its limit of " + MAX_PENDING
+                                            + " pending commands and payloads, or " + MAX_PENDING_BYTES
+                                            + " bytes. Wait for some to complete, then retry."));
         }
         CompletableFuture<?> unused = pending.outcome().whenComplete((outcome, failure) -> engine.withdraw(pending));
         engine.submit(pending);
         return pending.outcome();
     }
 
-    /** Asks a machine, and waits for the answer. */
+    /** Queries a state machine and waits for the encoded result. */
     byte[] read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
         checkOpen();
         CompletableFuture<byte[]> answer = engine.query(machine, query, consistency, APPEND_LIMIT_NANOS);
         try {
-            return await(answer, "told what was asked");
+            return await(answer, "the result of a read");
         } finally {
             answer.cancel(false); // if the thread was interrupted
         }
     }
 
-    /** Asks a machine without waiting. The answer completes on the loop. */
+    /** Queries a state machine asynchronously. The future completes on the loop. */
     CompletableFuture<byte[]> readAsync(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
         return isClosed.get()
                 ? CompletableFuture.failedFuture(closed())
                 : engine.query(machine, query, consistency, Long.MAX_VALUE);
     }
 
-    /** Where what callers attach to futures runs. */
+    /** Returns the executor for the actions that callers attach to futures. */
     Executor callbacks() {
         return callbacks;
     }
@@ -220,7 +224,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Listener tail(long fromIndex, boolean follow) {
         if (fromIndex < 1) {
-            throw new IllegalArgumentException("Indexes begin at 1, not at " + fromIndex + ".");
+            throw new IllegalArgumentException("The first index must be at least 1, but was " + fromIndex + ".");
         }
         checkOpen();
         return engine.tail(fromIndex, follow);
@@ -229,13 +233,13 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Status status() {
         checkOpen();
-        return StatusPackets.status(await(engine.status(STATUS_LIMIT_NANOS), "told the member's status"));
+        return StatusPackets.status(await(engine.status(STATUS_LIMIT_NANOS), "the member's status"));
     }
 
     @Override
     public Backup backup(OutputStream out) throws IOException {
         ClusterId cluster = status().cluster();
-        long last = await(engine.readIndex(STATUS_LIMIT_NANOS), "told up to where the log is committed");
+        long last = await(engine.readIndex(STATUS_LIMIT_NANOS), "the commit index");
         BackupWriter writer = new BackupWriter(out, cluster);
         try (Listener entries = tail(1, true)) {
             while (writer.lastIndex() < last) {
@@ -256,7 +260,7 @@ public final class RemoteClient implements PandoClient {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknownException(
-                    "The thread was interrupted while it waited for the member to leave: it may yet leave.", e);
+                    "The thread was interrupted while waiting for the member to leave. The member may still leave.", e);
         }
     }
 
@@ -308,7 +312,7 @@ public final class RemoteClient implements PandoClient {
         return onCallbacks(engine.order(AdminOperation.transfer(target)));
     }
 
-    /** The same, completed away from the loop, where nothing may wait. */
+    /** Returns a copy of the future that completes on the callback thread, because the loop must never block. */
     private CompletableFuture<Void> onCallbacks(CompletableFuture<@Nullable Void> answer) {
         CompletableFuture<Void> given = new CompletableFuture<>();
         CompletableFuture<?> unused = answer.whenCompleteAsync(
@@ -331,8 +335,8 @@ public final class RemoteClient implements PandoClient {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknownException(
-                    "The thread was interrupted while it waited for the answer: what was asked may have come about, or"
-                            + " may yet.",
+                    "The thread was interrupted while waiting for the response. The operation may have taken effect"
+                            + " or still may.",
                     e);
         }
     }
@@ -352,13 +356,13 @@ public final class RemoteClient implements PandoClient {
         transport.close();
     }
 
-    /** Takes room for it, and waits until there is some. */
+    /** Acquires pending capacity for an append, waiting until some is available. */
     private void enter(ClientAppend append, long limitNanos) {
         checkOpen();
         checkSize(append);
         int size = append.payload().length;
         if (callbacks.isCurrentThread()) {
-            // What is pending ends on this thread: waiting for it here would never end.
+            // Pending appends complete on this thread, so waiting for capacity here would deadlock.
             room.takeAnyway(size);
             return;
         }
@@ -369,12 +373,13 @@ public final class RemoteClient implements PandoClient {
             }
         } catch (TimeoutException e) {
             throw new NotDoneException(
-                    "Too much was pending for " + seconds(limitNanos) + "; this was not sent." + engine.whyHalted()
+                    "The request was not sent: too many appends were pending for " + seconds(limitNanos) + "."
+                            + engine.whyHalted()
                             + addresses.troubles(),
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NotDoneException("The thread was interrupted before this was sent.", e);
+            throw new NotDoneException("The thread was interrupted before the request was sent.", e);
         }
     }
 
@@ -388,12 +393,12 @@ public final class RemoteClient implements PandoClient {
 
     private <T> T giveUp(ClientAppend append, CompletableFuture<T> result, String why, Exception cause) {
         if (engine.withdraw(append)) {
-            throw new NotDoneException(why + " It had not been sent.", cause);
+            throw new NotDoneException(why + " The request was not sent.", cause);
         }
         if (result.isDone() && !result.isCompletedExceptionally()) {
             return result.join();
         }
-        throw new OutcomeUnknownException(why + " It was sent, and may yet be appended.", cause);
+        throw new OutcomeUnknownException(why + " The request was sent and may still be committed.", cause);
     }
 
     private <T> T await(CompletableFuture<T> answer, String forWhat) {
@@ -403,7 +408,7 @@ public final class RemoteClient implements PandoClient {
             throw unwrapped(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedOperationException("The thread was interrupted before it was " + forWhat + ".", e);
+            throw new InterruptedOperationException("The thread was interrupted while waiting for " + forWhat + ".", e);
         }
     }
 
@@ -411,17 +416,17 @@ public final class RemoteClient implements PandoClient {
         if (e.getCause() instanceof RaftException known) {
             return known;
         }
-        return new IllegalStateException("The client failed in a way that it should not.", e.getCause());
+        return new IllegalStateException("The client failed with an unexpected error.", e.getCause());
     }
 
-    /** As long as the engine needs for it, which never waits itself. */
+    /** Waits for the engine to shut down, which is quick because the engine never blocks. */
     private static void awaitQuietly(CompletableFuture<?> ended) {
         try {
             ended.get(END_LIMIT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("The client did not end as it should.", e);
+            LOG.warn("The client did not shut down cleanly.", e);
         }
     }
 
@@ -435,9 +440,9 @@ public final class RemoteClient implements PandoClient {
         return new ClosedException("The client is closed.");
     }
 
-    /** A task of the loop let an exception out: the client is wrong about something, and stops. */
+    /** Stops the client after a loop task threw an exception, which indicates a bug in the client. */
     private void broken(Throwable failure) {
-        LOG.error("The client has failed, and stops.", failure);
+        LOG.error("The client is stopping because of an internal error.", failure);
         room.close();
         CompletableFuture<?> unused = engine.close(failure);
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The machines of a cluster that this process has no member of. */
+/** A {@link Machine} handle that accesses a cluster's state machine through a client. */
 final class RemoteMachine<C, R> implements Machine<C, R> {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -66,15 +66,15 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
         return decoded(answer, type.results()::decode, client.callbacks());
     }
 
-    /** What a command gave; throws what it was refused with. */
+    /** Decodes a command's result, or throws the command's rejection. */
     static <R> R result(MachineType<?, R> type, byte[] outcome) {
         return CommandOutcome.decode(outcome, type.results()).get();
     }
 
     /**
-     * What members write, as callers want it. Cancelling it cancels that.
+     * Returns a future of the decoded result. Cancelling it cancels {@code encoded}.
      *
-     * @param executor where it is decoded, and the future completes
+     * @param executor decodes the result and completes the future
      */
     static <R> CompletableFuture<R> decoded(
             CompletableFuture<byte[]> encoded, Function<byte[], R> decoder, Executor executor) {

@@ -15,22 +15,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * A client without threads of its own: all of {@link RemoteClient} but what waits. Whoever gives it a loop decides what
- * time is, so that a whole client runs in a simulation.
+ * A client with no threads of its own: {@link RemoteClient} without the blocking methods. The supplied loop provides
+ * the clock, so the simulator can run a whole client.
  */
 public final class ThreadlessClient {
     private final PendingLimiter room = new PendingLimiter(Integer.MAX_VALUE, Long.MAX_VALUE);
     private final ClientEngine engine;
 
     /**
-     * @param via addresses of members
-     * @param random draws the session's id: no two clients may have the same one
+     * @param via member addresses
+     * @param random generates the session id, which must be unique among clients
      */
     public ThreadlessClient(ClientLoop loop, Transport transport, RandomGenerator random, List<String> via) {
         this(loop, transport, random, via, ClientEngine.SESSION_TTL_MS);
     }
 
-    /** @param sessionTtlMs how long its session lives, in replicated time, when nothing is heard of it; a second at least */
+    /** @param sessionTtlMs how long the session may be idle before it expires, in replicated time; at least 1 s */
     public ThreadlessClient(
             ClientLoop loop, Transport transport, RandomGenerator random, List<String> via, long sessionTtlMs) {
         this.engine =
@@ -38,8 +38,8 @@ public final class ThreadlessClient {
     }
 
     /**
-     * Appends; without a time limit. The future completes on the loop. Fails as {@link dev.pando.PandoClient#append}
-     * does.
+     * Appends a payload with no timeout. The future completes on the loop, and fails like
+     * {@link dev.pando.PandoClient#append}.
      */
     public CompletableFuture<Appended> append(byte[] payload) {
         ClientAppend append = ClientAppend.shared(payload);
@@ -48,7 +48,10 @@ public final class ThreadlessClient {
         return append.result();
     }
 
-    /** Submits a command; without a time limit. The future completes on the loop. Fails as {@link dev.pando.Machine#submit} does. */
+    /**
+     * Submits a command with no timeout. The future completes on the loop, and fails like
+     * {@link dev.pando.Machine#submit}.
+     */
     public <C, R> CompletableFuture<R> submit(MachineType<C, R> type, C command) {
         byte[] encoded = type.commands().encode(command);
         ClientCommand pending = new ClientCommand(type.id(), encoded, false);
@@ -57,14 +60,16 @@ public final class ThreadlessClient {
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
     }
 
-    /** Reads from a machine; without a time limit. The future completes on the loop. */
+    /** Queries a state machine with no timeout. The future completes on the loop. */
     public <C, R> CompletableFuture<R> read(MachineType<C, R> type, C query, Consistency consistency) {
         byte[] encoded = type.commands().encode(query);
         return RemoteMachine.decoded(
                 engine.query(type, encoded, consistency, Long.MAX_VALUE), type.results()::decode, Runnable::run);
     }
 
-    /** Ends it: what is pending fails with a {@link RaftException} that says whether it may have taken effect. */
+    /**
+     * Closes the client. Pending calls fail with a {@link RaftException} that says whether they may have taken effect.
+     */
     public void close() {
         engine.close(null);
     }

@@ -11,10 +11,11 @@ import java.io.IOException;
 import java.util.Objects;
 
 /**
- * Values as JSON, through Jackson ({@code jackson-databind}), which the program has to have: Pando does not bring it. What was
- * written once stays in the log: only add properties, give them defaults, and have the mapper ignore those that it does not know.
+ * A codec that encodes values as JSON with Jackson. The application must add {@code jackson-databind} itself; Pando
+ * does not pull it in. Encoded values stay in the log, so evolve types compatibly: only add properties, give them
+ * defaults, and configure the mapper to ignore unknown properties.
  *
- * @param <T> what Jackson can write and read: a record, say
+ * @param <T> a type that Jackson can serialize and deserialize, such as a record
  */
 public final class JsonCodec<T> implements Codec<T> {
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -29,30 +30,30 @@ public final class JsonCodec<T> implements Codec<T> {
         this.reader = mapper.readerFor(type);
     }
 
-    /** With a mapper as Jackson makes it. */
+    /** Returns a codec that uses a default {@code ObjectMapper}. */
     public static <T> JsonCodec<T> of(Class<T> type) {
         return of(type, MAPPER);
     }
 
-    /** With a mapper of one's own, which must not be changed afterwards. */
-    @SuppressWarnings("exports") // for those who have Jackson
+    /** Returns a codec that uses the given mapper, which must not be reconfigured afterwards. */
+    @SuppressWarnings("exports") // only callers that have Jackson use this
     public static <T> JsonCodec<T> of(Class<T> type, ObjectMapper mapper) {
         return new JsonCodec<>(mapper, mapper.constructType(type));
     }
 
-    /** For types with parameters: {@code new TypeReference<List<String>>() {}}. */
-    @SuppressWarnings("exports") // for those who have Jackson
+    /** Returns a codec for a generic type, such as {@code new TypeReference<List<String>>() {}}. */
+    @SuppressWarnings("exports") // only callers that have Jackson use this
     public static <T> JsonCodec<T> of(TypeReference<T> type, ObjectMapper mapper) {
         return new JsonCodec<>(mapper, mapper.constructType(type));
     }
 
-    /** @throws IllegalArgumentException if Jackson can't write it */
+    /** @throws IllegalArgumentException if Jackson cannot serialize the value */
     @Override
     public byte[] encode(T value) {
         try {
             return writer.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("A " + what + " can't be written as JSON: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot encode " + what + " as JSON: " + e.getMessage(), e);
         }
     }
 
@@ -62,7 +63,7 @@ public final class JsonCodec<T> implements Codec<T> {
             T value = reader.readValue(bytes);
             return Objects.requireNonNull(value, "null");
         } catch (IOException | NullPointerException e) {
-            throw new IllegalArgumentException("That is no " + what + " in JSON: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot decode " + what + " from JSON: " + e.getMessage(), e);
         }
     }
 }

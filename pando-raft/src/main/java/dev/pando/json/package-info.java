@@ -1,4 +1,4 @@
-/** Commands and results as JSON, for programs that have Jackson. */
+/** A JSON codec for commands and results, for applications that use Jackson. */
 @NullMarked
 package dev.pando.json;
 

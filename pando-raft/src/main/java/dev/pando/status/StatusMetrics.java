@@ -5,15 +5,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The numbers of a record, and of the records in it, by their names: {@code writes.sync.p99Micros}. So versions understand each
- * other that measure different things: a name that the reader does not know is left out, and what has not been said is -1.
+ * Converts between nested records of numbers and a flat map keyed by path, such as {@code writes.sync.p99Micros}. This
+ * keeps versions with different metrics compatible: the reader ignores unknown names and uses -1 for missing ones.
  */
 final class StatusMetrics {
     static final long UNKNOWN = -1;
 
     private StatusMetrics() {}
 
-    /** @param numbers has nothing but numbers of type long, and such records */
+    /** @param numbers a record whose components are all longs or records of the same kind */
     static Map<String, Long> of(Record numbers) {
         Map<String, Long> figures = new LinkedHashMap<>();
         collect("", numbers, figures);
@@ -40,7 +40,7 @@ final class StatusMetrics {
         }
     }
 
-    /** The record that has these figures. */
+    /** Builds a record of the given type from the flat map. */
     static <T extends Record> T as(Class<T> type, Map<String, Long> figures) {
         return type.cast(build("", type, figures));
     }

@@ -15,14 +15,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Status} as a packet, and back. */
+/** Converts between {@link Status} and its wire packet. */
 public final class StatusPackets {
     private static final Map<String, MemberEvent.Kind> KINDS =
             Stream.of(MemberEvent.Kind.values()).collect(Collectors.toUnmodifiableMap(Enum::name, Function.identity()));
 
     private StatusPackets() {}
 
-    /** @param requestId 0 for whoever has only asked whether somebody is there, or not at all: without what a member measures */
+    /** @param requestId 0 for a ping or an unsolicited status; the packet then omits metrics and events */
     public static Packet.StatusReply packet(long requestId, Status status) {
         return new Packet.StatusReply(
                 requestId,
@@ -112,7 +112,7 @@ public final class StatusPackets {
                 .map(m -> new MachinesStatus(m.appliedIndex(), m.haltedIndex(), m.trouble()));
     }
 
-    /** Those of a kind that this version knows. */
+    /** Converts the events, dropping kinds that this version does not know. */
     private static List<MemberEvent> events(List<Packet.MemberEvent> events) {
         List<MemberEvent> known = new ArrayList<>();
         for (Packet.MemberEvent event : events) {

@@ -1,4 +1,4 @@
-/** A status as it goes from member to member, and to clients: what both sides make of it is the same, and stands here. */
+/** The wire representation of a status, shared by members and clients. */
 @NullMarked
 package dev.pando.status;
 

@@ -77,7 +77,7 @@ final class GoldenBackupTest {
         ByteBuffer.wrap(newer).putInt(second + 4, (int) crc.getValue());
         assertThatThrownBy(() -> BackupReader.check(source(newer)))
                 .isInstanceOf(BackupException.class)
-                .hasMessage("old.backup can't be read from entry 2 on: The record is of kind 9, which this version does"
+                .hasMessage("old.backup cannot be read from entry 2 on: The record is of kind 9, which this version does"
                         + " not know: a newer one wrote it. Restore it with the version of Pando that wrote it, or"
                         + " a newer one.");
     }

@@ -80,7 +80,7 @@ class AdminRequestsTest {
                 .hasMessage("Member " + world.c.id().brief() + " was not removed: It is said to be INVALID.");
         assertThat(world.failure(client.order(AdminOperation.transfer(null))))
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("Leadership was not handed over: It is said to be INVALID.");
+                .hasMessage("Leadership was not transferred: It is said to be INVALID.");
     }
 
     @Test

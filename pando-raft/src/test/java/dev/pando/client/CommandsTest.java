@@ -120,7 +120,7 @@ final class CommandsTest {
                         0, new Packet.CommandResults(append.session(), append.firstSequence(), List.of(new byte[0]))));
         assertThat(world.failure(submit(client, "lost")))
                 .isInstanceOf(OutcomeUnknownException.class)
-                .hasMessageContaining("has taken effect, once");
+                .hasMessageContaining("took effect once");
     }
 
     @Test

@@ -35,7 +35,7 @@ class TailTest {
         assertThat(read).isEqualTo(world.cluster.log());
         assertThatThrownBy(tail::next)
                 .isInstanceOf(ClosedException.class)
-                .hasMessageContaining("all up to index 3000 was read");
+                .hasMessageContaining("all entries up to index 3000 were read");
     }
 
     @Test
@@ -159,14 +159,14 @@ class TailTest {
     void aGapInWhatTheMemberSendsEndsItLoudly() {
         assertThatThrownBy(() -> readToEnd(tailOfMemberThatSends(1, 2, 4)))
                 .isInstanceOf(ClosedException.class)
-                .hasMessageContaining("entry 4 where entry 3 was due");
+                .hasMessageContaining("entry 4 when entry 3 was expected");
     }
 
     @Test
     void aRepeatInWhatTheMemberSendsEndsItLoudly() {
         assertThatThrownBy(() -> readToEnd(tailOfMemberThatSends(1, 2, 2)))
                 .isInstanceOf(ClosedException.class)
-                .hasMessageContaining("entry 2 where entry 3 was due");
+                .hasMessageContaining("entry 2 when entry 3 was expected");
     }
 
     @Test
@@ -180,7 +180,7 @@ class TailTest {
 
         assertThatThrownBy(() -> readToEnd(client.tail(1, true)))
                 .isInstanceOf(ClosedException.class)
-                .hasMessageContaining("entry 5 although it had no credit left for it");
+                .hasMessageContaining("entry 5 without flow-control credit");
     }
 
     @Test
@@ -190,7 +190,7 @@ class TailTest {
 
         assertThatThrownBy(() -> readToEnd(client.tail(1, false)))
                 .isInstanceOf(ClosedException.class)
-                .hasMessageContaining("the end of the log at 5 where entry 1 was due");
+                .hasMessageContaining("the end of the log at 5 when entry 1 was expected");
     }
 
     @Test

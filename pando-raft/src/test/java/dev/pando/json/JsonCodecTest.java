@@ -28,7 +28,7 @@ final class JsonCodecTest {
         for (String bad : List.of("", "{", "null", "[1]", "{\"size\":1}")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> codec.decode(bad.getBytes(UTF_8)))
-                    .withMessageContaining("That is no dev.pando.json.JsonCodecTest$Order in JSON");
+                    .withMessageContaining("Cannot decode dev.pando.json.JsonCodecTest$Order from JSON");
         }
     }
 }

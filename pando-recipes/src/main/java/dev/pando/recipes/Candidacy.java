@@ -13,13 +13,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A candidate of a {@link LeaderElection}. It tries for the lock of the election, renews it after each third of its lease, and takes
- * itself for deposed when eight tenths of it have passed since it last asked for a renewal that came about. Replicated time is ahead
- * of what has passed by one of its steps at most, which is a twentieth of the lease, if that is no less than the members' election
- * timeout: so others wait for longer, as long as no clock is faster than another by more than a tenth. A machine that is
- * suspended may have a clock that stands still meanwhile: only tokens help against what it does when it goes on.
+ * A candidate in a {@link LeaderElection}. The candidate tries to acquire the election's lock and renews it after each
+ * third of the lease. It considers itself deposed once 80% of the lease has passed since it sent the last successful
+ * renewal.
  *
- * <p>It ends by itself when its member has. May be used by any thread.
+ * <p>Replicated time runs ahead of real time by at most one step, which is at most 5% of the lease if the lease is no
+ * shorter than the members' election timeout. Other candidates therefore wait longer than this one leads, provided that
+ * no clock runs more than 10% faster than another. A suspended host's clock may stop; only fencing tokens protect
+ * against what such a leader does when it wakes up.
+ *
+ * <p>The candidacy ends automatically when its member stops. This class is thread-safe.
  */
 public final class Candidacy implements AutoCloseable {
     private final ReplicatedLock locks;
@@ -31,25 +34,28 @@ public final class Candidacy implements AutoCloseable {
     private final Executor executor;
     private final CandidacyTimer timer;
 
-    /** Whoever is told that its time is over is not told otherwise afterwards: it is looked at, and made longer, under this lock. */
+    /** Guards checking and extending the lease, so that a lease once reported as expired is never reported as valid. */
     private final Object lock = new Object();
 
-    // Changed on the timer's thread alone, but for the last.
+    // Written only on the timer thread, except for isClosed.
     private volatile @Nullable Lead lead;
     private volatile @Nullable Throwable trouble;
 
-    /** It has asked for the lock, and does not know yet whether it has got it. */
+    /** Whether an attempt to acquire the lock is in flight. */
     private boolean isAttempting;
 
-    /** Its last step failed, or took too long: others may not lead because it takes the lock, and it may not hear that it has. */
+    /**
+     * Whether the last request failed or was too slow. Acquiring the lock in this state could block other candidates
+     * without this one learning that it won.
+     */
     private boolean isInDoubt;
 
     private volatile boolean isClosed;
 
     /**
-     * A time for which it leads.
+     * One period of leadership.
      *
-     * @param untilNanos when it ends by itself, by the timer's clock
+     * @param untilNanos when the period expires unless it is renewed, on the timer's clock
      */
     private record Lead(long token, long untilNanos) {}
 
@@ -73,12 +79,12 @@ public final class Candidacy implements AutoCloseable {
         timer.after(0, this::campaign);
     }
 
-    /** Whether it leads at this moment: false as soon as another one may. */
+    /** Returns whether this candidate is the leader now. Returns false before another candidate can be elected. */
     public boolean isElected() {
         return token().isPresent();
     }
 
-    /** Under which token it leads at this moment; empty as soon as another one may. */
+    /** Returns the fencing token if this candidate is the leader now. Returns empty before another can be elected. */
     public OptionalLong token() {
         synchronized (lock) {
             Lead current = lead;
@@ -88,14 +94,15 @@ public final class Candidacy implements AutoCloseable {
         }
     }
 
-    /** Why its last step came to nothing; empty if it did not. It goes on by itself. */
+    /** Returns the error of the last request, or empty if it succeeded. The candidate retries automatically. */
     public Optional<Throwable> trouble() {
         return Optional.ofNullable(trouble);
     }
 
     /**
-     * Is a candidate no more. Whoever leads is deposed, and when its listener has heard that, the next one is elected without waiting
-     * for the lease, if the cluster can be told. Returns at once; saying it twice does no harm.
+     * Withdraws the candidacy. A leader is deposed, and releases the lock once its listener has been notified; if the
+     * cluster is reachable, the next candidate is then elected without waiting for the lease to expire. This method
+     * returns immediately and is idempotent.
      */
     @Override
     public void close() {
@@ -128,7 +135,7 @@ public final class Candidacy implements AutoCloseable {
                 .whenComplete((attempt, failure) -> timer.after(0, () -> tried(begin, attempt, failure)));
     }
 
-    /** Asks what changes nothing, until it is answered in time. */
+    /** Probes the cluster with a read, which has no side effects, until one completes in time. */
     private void look() {
         long begin = timer.nanoTime();
         asked(() -> locks.holderAsync(election, Consistency.LINEARIZABLE))
@@ -148,7 +155,7 @@ public final class Candidacy implements AutoCloseable {
         }
     }
 
-    /** Whether its member has stopped, and it with that. */
+    /** Ends the candidacy if the failure shows that the member has stopped. Returns whether it has ended. */
     private boolean hasEndedWith(@Nullable Throwable failure) {
         if (failure != null && cause(failure) instanceof ClosedException closed) {
             trouble = closed;
@@ -168,7 +175,7 @@ public final class Candidacy implements AutoCloseable {
         }
     }
 
-    /** A member that has stopped may say so at once. */
+    /** Sends a request, turning an immediate exception (from a stopped member) into a failed future. */
     private static <T> CompletableFuture<T> asked(Supplier<CompletableFuture<T>> question) {
         try {
             return question.get();
@@ -198,7 +205,7 @@ public final class Candidacy implements AutoCloseable {
                 tell(() -> listener.elected(won.token), () -> {});
                 return;
             }
-            isInDoubt = true; // it came too late
+            isInDoubt = true; // the response arrived too late
             giveBack(attempt);
         }
         timer.after(leaseNanos / 3, this::campaign);
@@ -224,7 +231,7 @@ public final class Candidacy implements AutoCloseable {
 
     private void renewed(long token, long begin, @Nullable Boolean isHeld, @Nullable Throwable failure) {
         if (!leadsUnder(token) || hasEndedWith(failure)) {
-            return; // deposed meanwhile, and the lock given back
+            return; // deposed in the meantime, which releases the lock
         }
         trouble = failure == null ? null : cause(failure);
         isInDoubt = failure != null;
@@ -233,13 +240,13 @@ public final class Candidacy implements AutoCloseable {
         } else if (isHeld && isProlonged(leadSince(begin, token))) {
             timer.after(leaseNanos / 3, () -> renew(token));
         } else {
-            isInDoubt = isHeld; // then the answer came too late
+            isInDoubt = isHeld; // if the lock is still held, the response arrived too late
             depose();
             campaign();
         }
     }
 
-    /** Its time may have ended before this thread came to it. */
+    /** Extends the lease, unless it expired before this thread handled the renewal. */
     private boolean isProlonged(Lead longer) {
         synchronized (lock) {
             Lead current = lead;
@@ -251,7 +258,7 @@ public final class Candidacy implements AutoCloseable {
         }
     }
 
-    /** Looks again when the lease ends, as far as it is renewed by now. */
+    /** Deposes the leader if its lease has expired; otherwise checks again when the renewed lease ends. */
     private void endIfOver(long token) {
         Lead current = lead;
         if (current == null || current.token != token) {
@@ -279,9 +286,10 @@ public final class Candidacy implements AutoCloseable {
     }
 
     /**
-     * An executor that throws, or has the listener called here and lets its exceptions through, ends nothing.
+     * Notifies the listener on the executor. The candidacy continues even if the executor throws, or runs the listener
+     * inline and propagates its exception.
      *
-     * @param then when the listener has heard it, or nobody will have it hear
+     * @param then runs once, after the listener was notified or the executor rejected the task
      */
     private void tell(Runnable news, Runnable then) {
         AtomicBoolean isToBeDone = new AtomicBoolean(true);

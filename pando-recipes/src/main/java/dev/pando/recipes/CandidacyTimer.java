@@ -1,13 +1,13 @@
 package dev.pando.recipes;
 
-/** One thread's clock, and what it does later. */
+/** The clock and single-threaded scheduler of a {@link Candidacy}. */
 interface CandidacyTimer {
-    /** Never falls; a pause of the process counts, the suspension of its machine need not. */
+    /** Returns monotonic time. It advances during a process pause, but may stop while the host is suspended. */
     long nanoTime();
 
-    /** Has a task run on the one thread so much later; never, once it has ended. */
+    /** Runs a task on the timer thread after a delay, unless the timer has ended. */
     void after(long delayNanos, Runnable task);
 
-    /** Nothing that is still to come runs any more. */
+    /** Ends the timer. Scheduled tasks no longer run. */
     void end();
 }

@@ -9,22 +9,22 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/** A codec that is written by hand. */
+/** The base class of the recipes' hand-written binary codecs. */
 abstract class CompactCodec<T> implements Codec<T> {
 
     abstract void write(T value, DataOutput out) throws IOException;
 
-    /** @throws IOException if {@link #write} can't have written that */
+    /** @throws IOException if the input is not valid output of {@link #write} */
     abstract T read(DataInput in) throws IOException;
 
-    /** @throws IllegalArgumentException if there is no way to write it */
+    /** @throws IllegalArgumentException if the value cannot be encoded */
     @Override
     public byte[] encode(T value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             write(value, new DataOutputStream(bytes));
         } catch (IOException e) {
-            throw new IllegalArgumentException("That can't be written: " + e, e);
+            throw new IllegalArgumentException("Cannot encode the value: " + e, e);
         }
         return bytes.toByteArray();
     }
@@ -35,11 +35,11 @@ abstract class CompactCodec<T> implements Codec<T> {
         try {
             T value = read(new DataInputStream(in));
             if (in.available() > 0) {
-                throw new IOException("There are " + in.available() + " bytes too many.");
+                throw new IOException("Found " + in.available() + " unexpected trailing bytes.");
             }
             return value;
         } catch (IOException e) {
-            throw new IllegalArgumentException("That was not written here: " + e, e);
+            throw new IllegalArgumentException("Cannot decode the value: " + e, e);
         }
     }
 }

@@ -4,7 +4,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/** What a counter is told or asked. */
+/** The commands and queries of a counter. */
 sealed interface CounterCommand {
     CompactCodec<CounterCommand> CODEC = new Format();
 
@@ -12,10 +12,10 @@ sealed interface CounterCommand {
 
     record CompareAndSet(long expected, long value) implements CounterCommand {}
 
-    /** A query. */
+    /** Queries the value. */
     record Read() implements CounterCommand {}
 
-    /** What came of either. */
+    /** The result of a command or query. */
     record Result(boolean done, long value) {
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
@@ -31,7 +31,7 @@ sealed interface CounterCommand {
         };
     }
 
-    /** A letter, then the numbers. */
+    /** Encodes a command as a type letter followed by its fields. */
     final class Format extends CompactCodec<CounterCommand> {
         private Format() {}
 
@@ -56,7 +56,7 @@ sealed interface CounterCommand {
                 case 'a' -> new Add(in.readLong());
                 case 'c' -> new CompareAndSet(in.readLong(), in.readLong());
                 case 'r' -> new Read();
-                default -> throw new IOException("A counter has no command " + kind + ".");
+                default -> throw new IOException("Unknown counter command type " + kind + ".");
             };
         }
     }

@@ -10,7 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/** A number, as a machine. */
+/** The state machine behind {@link ReplicatedCounter}. */
 final class CounterMachine implements StateMachine<CounterCommand, CounterCommand.Result> {
     private long value;
 

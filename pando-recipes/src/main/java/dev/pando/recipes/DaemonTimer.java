@@ -4,7 +4,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A thread of its own, which keeps no program from ending. */
+/** A timer with its own daemon thread, which does not keep the JVM alive. */
 final class DaemonTimer implements CandidacyTimer {
     private final ScheduledThreadPoolExecutor executor;
 
@@ -27,7 +27,7 @@ final class DaemonTimer implements CandidacyTimer {
         try {
             executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            // It has ended: nobody is a candidate any more.
+            // The timer has ended, so the candidacy is over.
         }
     }
 

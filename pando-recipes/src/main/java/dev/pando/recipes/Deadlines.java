@@ -1,16 +1,16 @@
 package dev.pando.recipes;
 
-/** Durations and moments of replicated time, in milliseconds. */
+/** Helpers for durations and deadlines, in milliseconds of replicated time. */
 final class Deadlines {
-    /** Later than any moment. */
+    /** A deadline that is never reached. */
     static final long NEVER = Long.MAX_VALUE;
 
     private Deadlines() {}
 
-    /** A duration that a caller has given. */
+    /** Validates a duration supplied by a caller. */
     static long duration(long ms) {
         if (ms < 1) {
-            throw new IllegalArgumentException("A duration is 1 ms or more, not " + ms + " ms.");
+            throw new IllegalArgumentException("The duration must be at least 1 ms, but was " + ms + " ms.");
         }
         return ms;
     }

@@ -1,20 +1,23 @@
 package dev.pando.recipes;
 
-/** Hears how a {@link Candidacy} goes. Called by the executor that was given along, one call after the other if that does so. */
+/**
+ * Receives the leadership changes of a {@link Candidacy}. It is called by the executor passed to
+ * {@link LeaderElection#run}; calls are sequential if that executor is.
+ */
 public interface ElectionListener {
     /**
-     * It was elected, and leads until {@link #deposed} or until {@link Candidacy#isElected} is false, which may come earlier, and have
-     * come already where the executor is late.
+     * Called when the candidate is elected. It leads until {@link #deposed} is called or {@link Candidacy#isElected}
+     * returns false. The latter may happen first, and even before this call if the executor is slow.
      *
-     * @param token higher than that of whoever led before (but for those who were elected after a backup of which the cluster was
-     *     restored since): give it along with whatever is done as the leader, and have whoever
-     *     does that refuse a token lower than the highest that it has seen
+     * @param token a fencing token, higher than that of every earlier leader (except leaders elected after a backup
+     *     from which the cluster has since been restored). Pass it with every action taken as the leader, and make the
+     *     receiver reject tokens lower than the highest that it has seen
      */
     void elected(long token);
 
     /**
-     * It leads no more: its lease has ended or was about to, or it was closed. The lock is given back when this returns; it goes on to
-     * be a candidate, unless it was closed.
+     * Called when the candidate stops leading because its lease expired or was about to, or because it was closed. The
+     * lock is released when this method returns. The candidacy continues unless it was closed.
      */
     void deposed();
 }

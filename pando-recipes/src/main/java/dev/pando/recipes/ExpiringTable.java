@@ -18,29 +18,29 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values by name, which may run out. Names are spread over small sorted maps, by linear hashing (Litwin 1980): as names come and go,
- * one such bucket at a time is split, or becomes one with another, so that how many there are follows from the number of names
- * alone. A view costs a reference for each bucket; what it shares is copied when it is first changed afterwards. Not thread-safe;
- * views are.
+ * A map from names to values that can expire, with cheap copy-on-write views for snapshots. Names are spread over small
+ * sorted buckets by linear hashing (Litwin 1980). Buckets are split or merged one at a time, so their number depends
+ * only on the number of names. A view costs one reference per bucket, and a bucket shared with a view is copied before
+ * its next modification. The table is not thread-safe; views are.
  *
- * @param <V> never changes
+ * @param <V> an immutable value type
  */
 final class ExpiringTable<V extends ExpiringTable.Expiring> {
     private static final int LEAST_BUCKETS = 16;
 
-    /** Names in a bucket, on average: so many are copied when one is changed after a view was taken. */
+    /** The average bucket size, and thus how many names are copied on a bucket's first change after a view. */
     private static final int NAMES_IN_BUCKET = 64;
 
-    /** Of what is written; for those who come later. */
+    /** The snapshot format version. */
     private static final int FORMAT = 1;
 
-    /** What may run out. */
+    /** A value that can expire. */
     interface Expiring {
-        /** In replicated time; {@link Deadlines#NEVER} if it does not run out. */
+        /** Returns the expiry in replicated time, or {@link Deadlines#NEVER} if the value does not expire. */
         long expiresAtMs();
     }
 
-    /** How a value is written. */
+    /** The encoding of a value. */
     interface ValueFormat<V> {
         void write(V value, DataOutput out) throws IOException;
 
@@ -57,10 +57,10 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     private final ValueFormat<V> format;
     private final List<SortedMap<String, V>> buckets = new ArrayList<>();
 
-    /** Buckets that a view may have too. */
+    /** The buckets that may be shared with a view. */
     private final BitSet shared = new BitSet();
 
-    /** Of all that runs out: follows from the values. */
+    /** The deadlines of all expiring values, derived from the buckets. */
     private final TreeSet<Deadline> deadlines = new TreeSet<>();
 
     private int size;
@@ -80,7 +80,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         }
     }
 
-    /** The same everywhere: Java says what the hash of a string is. The rest spreads it (MurmurHash3's finalizer). */
+    /** Returns a hash that is the same on every JVM: the specified string hash, mixed by MurmurHash3's finalizer. */
     private static int hash(String name) {
         int hash = name.hashCode();
         hash = (hash ^ (hash >>> 16)) * 0x85eb_ca6b;
@@ -94,12 +94,12 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         return bucket < buckets.size() ? bucket : bucket - whole;
     }
 
-    /** The one that the last bucket was split from. */
+    /** Returns the bucket from which the last bucket was split. */
     private static int parentOf(int last) {
         return last - Integer.highestOneBit(last);
     }
 
-    /** As many buckets as the names ask for. */
+    /** Splits or merges buckets until their number matches the number of names. */
     private void adjust() {
         int wanted = Math.max(LEAST_BUCKETS, (size + NAMES_IN_BUCKET - 1) / NAMES_IN_BUCKET);
         while (buckets.size() < wanted) {
@@ -176,9 +176,9 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     }
 
     /**
-     * Removes all that has run out by now, the earliest first, and what ran out at the same moment by name.
+     * Removes all expired values, ordered by deadline and then by name.
      *
-     * @param expired hears of each, after it is gone
+     * @param expired called for each value after its removal
      */
     void expire(long nowMs, BiConsumer<String, V> expired) {
         while (!deadlines.isEmpty() && deadlines.first().atMs() <= nowMs) {
@@ -192,16 +192,16 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         }
     }
 
-    /** As it is now, for any thread. */
+    /** Returns a point-in-time view that any thread may use. */
     View<V> view() {
         shared.set(0, buckets.size());
         return new View<>(format, List.copyOf(buckets), size);
     }
 
-    /** The values at one moment. */
+    /** A point-in-time view of the table. */
     record View<V>(ValueFormat<V> format, List<SortedMap<String, V>> buckets, int size) {
 
-        /** The same bytes for the same values, whatever the order in which they came. */
+        /** Writes the values. Equal content produces identical bytes, regardless of insertion order. */
         void writeTo(OutputStream out) throws IOException {
             DataOutputStream data = new DataOutputStream(out);
             data.writeByte(FORMAT);
@@ -215,12 +215,12 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         }
     }
 
-    /** Becomes what a view has written. */
+    /** Replaces the content with what a view wrote. */
     void restore(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
         int written = data.readUnsignedByte();
         if (written != FORMAT) {
-            throw new IOException("The format " + written + " of a snapshot is not known here, only " + FORMAT + ".");
+            throw new IOException("Unsupported snapshot format " + written + "; expected " + FORMAT + ".");
         }
         clear();
         for (long left = Wire.readNumber(data); left > 0; left--) {

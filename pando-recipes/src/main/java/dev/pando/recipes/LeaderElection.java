@@ -11,18 +11,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Elections by name, for what one process of a program at most is to do at a time. Whoever is elected leads for a lease, which it
- * renews by itself; when it can't, {@link Candidacy#isElected} is false before another one can be elected. This has nothing to do
- * with who leads the cluster.
+ * Named leader elections, for work that at most one application process should do at a time. They are unrelated to the
+ * cluster's Raft leader. The winner leads for a lease, which it renews automatically. If renewal fails,
+ * {@link Candidacy#isElected} becomes false before another candidate can be elected.
  *
- * <p>A process that stops for longer than its lease between asking {@link Candidacy#isElected} and doing something acts
- * too late all the same: where that matters, use tokens, as with {@link ReplicatedLock}, of which this is made.
+ * <p>A process that pauses for longer than its lease between checking {@link Candidacy#isElected} and acting still acts
+ * too late. Where that matters, use fencing tokens as described for {@link ReplicatedLock}, on which elections are
+ * built.
  *
- * <p>Elections and candidates are named by strings in which surrogates come in pairs; others are refused
- * ({@link IllegalArgumentException}). Errors as in {@link dev.pando.recipes}. May be used by any thread.
+ * <p>Election and candidate names must not contain unpaired surrogates ({@link IllegalArgumentException}). See
+ * {@link dev.pando.recipes} for exceptions. This class is thread-safe.
  */
 public final class LeaderElection {
-    /** Below, each of a candidate's steps would be lost in delays of threads and disks. */
+    /** With a shorter lease, thread and disk delays would exceed the time allowed for each request. */
     private static final long MIN_LEASE_MS = 100;
 
     private final ReplicatedLock locks;
@@ -36,39 +37,42 @@ public final class LeaderElection {
     }
 
     /**
-     * Gives members elections.
+     * Returns options that register the elections' state machine.
      *
-     * @param name of all of them together; no other machine of the cluster has it; for good
+     * @param name the name of the state machine that holds all the elections; must be unique in the cluster and must
+     *     never change
      */
     public static RaftOptions register(RaftOptions options, String name) {
         return ReplicatedLock.register(options, name);
     }
 
     /**
-     * The elections of that name, as a member has them.
+     * Returns the elections registered under that name, accessed through a member.
      *
-     * @throws IllegalArgumentException if they were not registered
+     * @throws IllegalArgumentException if the name was not registered
      */
     public static LeaderElection of(Member member, String name) {
         return new LeaderElection(ReplicatedLock.of(member, name));
     }
 
-    /** The elections of that name, for candidates that are programs and no members: see {@link PandoClient#machine}. */
+    /** Returns the elections registered under that name, accessed through a client. See {@link PandoClient#machine}. */
     public static LeaderElection of(PandoClient client, String name) {
         return new LeaderElection(ReplicatedLock.of(client, name));
     }
 
     /**
-     * Becomes a candidate, until that is closed; elected as soon as nobody leads, and again whenever nobody does.
+     * Enters an election as a candidate until the returned candidacy is closed. The candidate tries to become the
+     * leader whenever there is none.
      *
-     * @param election which one
-     * @param candidate what it calls itself: to be found in {@link LockHolder#owner}; nothing is compared with it
-     * @param leaseMs how long the others wait, of replicated time, when a leader is gone; 100 or more, and no less than the members'
-     *     {@link RaftOptions#electionTimeout}: replicated time goes in steps of a twentieth of that, and two may lead at once where
-     *     a lease is but a few of them. A candidate commits a command every third of it
-     * @param listener hears of it; what it throws goes to the executor
-     * @param executor calls the listener, on threads of its own: one that runs it at once holds up renewals. Where it rejects that,
-     *     nobody hears of it
+     * @param election the name of the election
+     * @param candidate a label for this candidate, reported in {@link LockHolder#owner}; it is never compared
+     * @param leaseMs how long other candidates wait, in replicated time, after a leader disappears. Must be at least
+     *     100, and should be at least the members' {@link RaftOptions#electionTimeout}: replicated time advances in
+     *     steps of one twentieth of that timeout, and two candidates may lead at once if the lease spans only a few
+     *     steps. A candidate commits one command every third of the lease
+     * @param listener notified when the candidate is elected or deposed; its exceptions propagate to the executor
+     * @param executor calls the listener. It should use its own threads, because running the listener inline delays
+     *     renewals. If it rejects a task, that notification is lost
      */
     public Candidacy run(
             String election, String candidate, long leaseMs, ElectionListener listener, Executor executor) {
@@ -84,17 +88,17 @@ public final class LeaderElection {
             CandidacyTimer timer) {
         if (leaseMs < MIN_LEASE_MS) {
             throw new IllegalArgumentException(
-                    "The lease of a leader is " + MIN_LEASE_MS + " ms or more, not " + leaseMs + " ms.");
+                    "The leader lease must be at least " + MIN_LEASE_MS + " ms, but was " + leaseMs + " ms.");
         }
         LockCommand.TryLock attempt = new LockCommand.TryLock(election, candidate, leaseMs);
-        LockCommand.CODEC.encode(attempt); // what can't be written is refused here
+        LockCommand.CODEC.encode(attempt); // rejects names that cannot be encoded
         Candidacy candidacy = new Candidacy(
                 locks, attempt, Objects.requireNonNull(listener), Objects.requireNonNull(executor), timer);
         candidacy.begin();
         return candidacy;
     }
 
-    /** Who leads, or led last and may do so no more: that its lease has ended shows with the next command only. */
+    /** Returns the current or most recent leader. An expired lease becomes visible only after the next command. */
     public Optional<LockHolder> leader(String election) {
         return leader(election, Consistency.LINEARIZABLE);
     }
@@ -103,7 +107,7 @@ public final class LeaderElection {
         return locks.holder(election, consistency);
     }
 
-    /** As {@link #leader(String, Consistency)}, without waiting, and without a time limit. */
+    /** Asynchronous form of {@link #leader(String, Consistency)}, with no timeout. */
     public CompletableFuture<Optional<LockHolder>> leaderAsync(String election, Consistency consistency) {
         return locks.holderAsync(election, consistency);
     }

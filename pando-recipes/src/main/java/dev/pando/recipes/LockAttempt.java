@@ -1,9 +1,9 @@
 package dev.pando.recipes;
 
 /**
- * What came of an attempt to get a lock.
+ * The result of an attempt to acquire a lock.
  *
- * @param acquired whether this attempt has got it
- * @param holder who has it now: whoever tried, or else who had it already
+ * @param acquired whether this attempt acquired the lock
+ * @param holder the current holder: the caller if the attempt succeeded, otherwise the existing holder
  */
 public record LockAttempt(boolean acquired, LockHolder holder) {}

@@ -5,7 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** What locks are told or asked. */
+/** The commands and queries of the lock state machine. */
 sealed interface LockCommand {
     CompactCodec<LockCommand> CODEC = new Format();
 
@@ -17,13 +17,13 @@ sealed interface LockCommand {
 
     record Unlock(String name, long token) implements LockCommand {}
 
-    /** A query. */
+    /** Queries a lock's holder. */
     record Lookup(String name) implements LockCommand {}
 
     /**
-     * What came of either.
+     * The result of a command or query.
      *
-     * @param holder who has the lock afterwards; null for nobody
+     * @param holder the lock's holder afterwards, or null if it is free
      */
     record Result(boolean done, @Nullable LockHolder holder) {
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
@@ -44,7 +44,7 @@ sealed interface LockCommand {
         };
     }
 
-    /** A letter, then the parts in order. */
+    /** Encodes a command as a type letter followed by its fields. */
     final class Format extends CompactCodec<LockCommand> {
         private Format() {}
 
@@ -78,7 +78,7 @@ sealed interface LockCommand {
                 case 'r' -> new Renew(Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
                 case 'u' -> new Unlock(Wire.readText(in), Wire.readNumber(in));
                 case 'l' -> new Lookup(Wire.readText(in));
-                default -> throw new IOException("Locks have no command " + kind + ".");
+                default -> throw new IOException("Unknown lock command type " + kind + ".");
             };
         }
     }

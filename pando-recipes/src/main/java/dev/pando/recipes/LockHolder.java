@@ -5,10 +5,10 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * Who has a lock.
+ * The holder of a lock.
  *
- * @param owner as it called itself
- * @param token of the time for which it has it: higher than that of whoever had it before; from 1
+ * @param owner the label that the holder supplied
+ * @param token the fencing token of this acquisition: at least 1, and higher than that of every earlier holder
  * @param expiresAtMs when the lease ends, in replicated time
  */
 public record LockHolder(String owner, long token, long expiresAtMs) implements ExpiringTable.Expiring {

@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/** Locks, as a machine. The tokens are indexes of the log: they rise, whatever lock they are of. */
+/** The state machine behind {@link ReplicatedLock}. Tokens are log indexes, so they increase across all locks. */
 final class LockMachine implements StateMachine<LockCommand, LockCommand.Result> {
     private final ExpiringTable<LockHolder> holders = new ExpiringTable<>(LockHolder.FORMAT);
 

@@ -5,39 +5,39 @@ import java.io.DataOutput;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** What a map is told or asked. */
+/** The commands and queries of a map. */
 sealed interface MapCommand {
     CompactCodec<MapCommand> CODEC = new Format();
 
-    /** Whatever there is. */
+    /** The expected version that matches any state of the key. */
     long ANY = -1;
 
-    /** Nothing must be there. */
+    /** The expected version that matches only an absent key. */
     long ABSENT = 0;
 
     /**
      * Sets a key.
      *
-     * @param expected the version that must be there, {@link #ABSENT} or {@link #ANY}
-     * @param ttlMs 0 for good
+     * @param expected the required current version, {@link #ABSENT} or {@link #ANY}
+     * @param ttlMs the time to live, or 0 for no expiry
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Put(String key, byte[] value, long expected, long ttlMs) implements MapCommand {}
 
-    /** @param expected as of {@link Put} */
+    /** @param expected as for {@link Put} */
     record Remove(String key, long expected) implements MapCommand {}
 
-    /** A query. */
+    /** Queries a key. */
     record Lookup(String key) implements MapCommand {}
 
-    /** A query: how many there are. */
+    /** Queries the number of keys. */
     record Size() implements MapCommand {}
 
     /**
-     * What came of either.
+     * The result of a command or query.
      *
-     * @param number the version afterwards, or the size
-     * @param value where it was looked up, and is there
+     * @param number the key's version afterwards, or the size of the map
+     * @param value the value that a lookup found, otherwise null
      */
     record Result(boolean done, long number, @Nullable MapValue value) {
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
@@ -60,7 +60,7 @@ sealed interface MapCommand {
         };
     }
 
-    /** A letter, then the parts in order. */
+    /** Encodes a command as a type letter followed by its fields. */
     final class Format extends CompactCodec<MapCommand> {
         private Format() {}
 
@@ -93,7 +93,7 @@ sealed interface MapCommand {
                 case 'r' -> new Remove(Wire.readText(in), Wire.readNumber(in) - 1);
                 case 'l' -> new Lookup(Wire.readText(in));
                 case 's' -> new Size();
-                default -> throw new IOException("A map has no command " + kind + ".");
+                default -> throw new IOException("Unknown map command type " + kind + ".");
             };
         }
     }

@@ -8,12 +8,12 @@ import java.io.OutputStream;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Keys and values, as a machine. */
+/** The state machine behind {@link ReplicatedMap}. */
 final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
     private final ExpiringTable<MapValue> values = new ExpiringTable<>(MapValue.FORMAT);
     private final MapWatch watch;
 
-    /** @param watch hears of changes as they are made; changes nothing and throws nothing */
+    /** @param watch notified of each change as it is applied; must not modify the map or throw */
     MapMachine(MapWatch watch) {
         this.watch = watch;
     }

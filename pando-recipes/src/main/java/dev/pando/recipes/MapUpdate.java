@@ -1,9 +1,9 @@
 package dev.pando.recipes;
 
 /**
- * What came of a change that depended on what was there.
+ * The result of a conditional update.
  *
- * @param done whether it was made
- * @param version that the key has afterwards, be it by this change or because it was not made; 0 if it has no value
+ * @param done whether the update was applied
+ * @param version the key's version after the call, whether or not the update was applied; 0 if the key is absent
  */
 public record MapUpdate(boolean done, long version) {}

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
-/** What a {@link ReplicatedMap} has for a key. Never changes. */
+/** An immutable value of a {@link ReplicatedMap}, with its version and expiry. */
 public final class MapValue implements ExpiringTable.Expiring {
     static final ExpiringTable.ValueFormat<MapValue> FORMAT = new ExpiringTable.ValueFormat<>() {
         @Override
@@ -29,14 +29,14 @@ public final class MapValue implements ExpiringTable.Expiring {
     private final long version;
     private final long expiresAtMs;
 
-    /** @param bytes nobody changes them any more */
+    /** @param bytes not copied; must not be modified afterwards */
     MapValue(byte[] bytes, long version, long expiresAtMs) {
         this.bytes = bytes;
         this.version = version;
         this.expiresAtMs = expiresAtMs;
     }
 
-    /** A copy. */
+    /** Returns a copy of the value's bytes. */
     public byte[] bytes() {
         return bytes.clone();
     }
@@ -45,12 +45,12 @@ public final class MapValue implements ExpiringTable.Expiring {
         return bytes.length;
     }
 
-    /** Where in the log it was set: of two values of a key the later one has the higher version. From 1. */
+    /** Returns the log index at which the value was set, at least 1. A later value of a key has a higher version. */
     public long version() {
         return version;
     }
 
-    /** When it runs out, in replicated time; empty if it does not. */
+    /** Returns when the value expires, in replicated time, or empty if it never does. */
     public OptionalLong expiryMs() {
         return isPermanent() ? OptionalLong.empty() : OptionalLong.of(expiresAtMs);
     }
@@ -59,7 +59,7 @@ public final class MapValue implements ExpiringTable.Expiring {
         return expiresAtMs == Deadlines.NEVER;
     }
 
-    /** As {@link #expiryMs}, or later than any moment. */
+    /** Like {@link #expiryMs}, but returns {@link Long#MAX_VALUE} if the value never expires. */
     @Override
     public long expiresAtMs() {
         return expiresAtMs;

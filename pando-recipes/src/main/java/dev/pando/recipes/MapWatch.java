@@ -3,21 +3,21 @@ package dev.pando.recipes;
 import java.util.Optional;
 
 /**
- * Hears of what changes in a member's {@link ReplicatedMap}: whatever that member carries out, in that order. What was carried
- * out before the member was started last it hears once more, from the latest snapshot on, or from the beginning.
+ * Receives the changes that a member applies to its {@link ReplicatedMap}, in order. After a restart, changes are
+ * delivered again from the latest snapshot, or from the start of the log if there is none.
  */
 public interface MapWatch {
 
     /**
-     * A key was set, removed or has run out.
+     * Called when a key is set, is removed or expires.
      *
-     * @param value empty if there is none any more
+     * @param value the new value, or empty if the key is now absent
      */
     void changed(String key, Optional<MapValue> value);
 
     /**
-     * A snapshot has taken the place of all that was there, at a start of the member or because it was far behind. Read what is
-     * needed, with {@link dev.pando.Consistency#LOCAL} at least: it is as new as that, or newer.
+     * Called when a snapshot has replaced the whole map, at start-up or because the member was far behind. Reread the
+     * keys that you need; even a {@link dev.pando.Consistency#LOCAL} read is at least as new as that snapshot.
      */
     void replaced();
 }

@@ -5,7 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** What a queue is told or asked. */
+/** The commands and queries of a queue. */
 sealed interface QueueCommand {
     CompactCodec<QueueCommand> CODEC = new Format();
 
@@ -20,14 +20,14 @@ sealed interface QueueCommand {
 
     record GiveBack(long token) implements QueueCommand {}
 
-    /** A query: how many there are. */
+    /** Queries the number of items. */
     record Size() implements QueueCommand {}
 
     /**
-     * What came of either.
+     * The result of a command or query.
      *
-     * @param number the id of what was offered, or the size
-     * @param item that was taken
+     * @param number the id of the offered item, or the size of the queue
+     * @param item the item that was taken, otherwise null
      */
     record Result(boolean done, long number, @Nullable QueueItem item) {
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
@@ -56,7 +56,7 @@ sealed interface QueueCommand {
         };
     }
 
-    /** A letter, then the parts in order. */
+    /** Encodes a command as a type letter followed by its fields. */
     final class Format extends CompactCodec<QueueCommand> {
         private Format() {}
 
@@ -93,7 +93,7 @@ sealed interface QueueCommand {
                 case 'd' -> new Done(Wire.readNumber(in));
                 case 'g' -> new GiveBack(Wire.readNumber(in));
                 case 's' -> new Size();
-                default -> throw new IOException("A queue has no command " + kind + ".");
+                default -> throw new IOException("Unknown queue command type " + kind + ".");
             };
         }
     }

@@ -1,13 +1,13 @@
 package dev.pando.recipes;
 
-/** An item of a {@link ReplicatedQueue} that somebody has taken. Never changes. */
+/** An item taken from a {@link ReplicatedQueue}. Instances are immutable. */
 public final class QueueItem {
     private final long id;
     private final long token;
     private final long takes;
     private final byte[] bytes;
 
-    /** @param bytes nobody changes them any more */
+    /** @param bytes not copied; must not be modified afterwards */
     QueueItem(long id, long token, long takes, byte[] bytes) {
         this.id = id;
         this.token = token;
@@ -15,33 +15,33 @@ public final class QueueItem {
         this.bytes = bytes;
     }
 
-    /** As {@link ReplicatedQueue#offer} gave it: higher than that of all that were offered before. */
+    /** Returns the id that {@link ReplicatedQueue#offer} returned. It is higher than those of all earlier items. */
     public long id() {
         return id;
     }
 
-    /** Under which this taker has it; higher than that of whoever took it before. From 1. */
+    /** Returns the token of this lease: at least 1, and higher than that of every earlier lease on the item. */
     public long token() {
         return token;
     }
 
-    /** How often it was taken, this time included: from 1. */
+    /** Returns how many times the item has been taken, including this time. */
     public long takes() {
         return takes;
     }
 
-    /** A copy. */
+    /** Returns a copy of the item's bytes. */
     public byte[] bytes() {
         return bytes.clone();
     }
 
-    /** As it is; not to be changed. */
+    /** Returns the bytes without copying them. They must not be modified. */
     byte[] shared() {
         return bytes;
     }
 
     @Override
     public String toString() {
-        return "item " + id + " of " + bytes.length + " bytes, taken " + takes + " times, now under " + token;
+        return "item " + id + " of " + bytes.length + " bytes, taken " + takes + " times, token " + token;
     }
 }

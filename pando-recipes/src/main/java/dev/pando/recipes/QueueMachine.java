@@ -14,29 +14,32 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Items to be worked on, as a machine. Ids and tokens are indexes of the log. A view costs a reference for each item. */
+/**
+ * The state machine behind {@link ReplicatedQueue}. Ids and tokens are log indexes. A view costs one reference per
+ * item.
+ */
 final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Result> {
     private static final int FORMAT = 1;
     private static final QueueCommand.Result YES = new QueueCommand.Result(true, 0, null);
     private static final QueueCommand.Result NO = new QueueCommand.Result(false, 0, null);
 
-    /** By id. */
+    /** All items, by id. */
     private final SortedMap<Long, Item> items = new TreeMap<>();
 
-    // What follows from the items.
+    // Indexes derived from the items.
 
-    /** Ids of those that nobody has. */
+    /** The ids of the items that are not leased. */
     private final TreeSet<Long> waiting = new TreeSet<>();
 
-    /** Ids of those that somebody has, by token. */
+    /** The ids of the leased items, by token. */
     private final Map<Long, Long> taken = new TreeMap<>();
 
     private final TreeSet<Deadline> deadlines = new TreeSet<>();
 
     /**
-     * @param takes how often it was taken
-     * @param token of whoever has it; 0 for nobody
-     * @param expiresAtMs when the lease ends, of whoever has it
+     * @param takes how many times the item has been taken
+     * @param token the current lease's token, or 0 if the item is not leased
+     * @param expiresAtMs when the current lease ends
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Item(byte[] bytes, long takes, long token, long expiresAtMs) {}
@@ -111,7 +114,7 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
         }
     }
 
-    /** The item that is held under a token, which is gone now; null if there is none. */
+    /** Removes and returns the item leased under a token, or returns null if there is none. */
     private @Nullable Item removed(long token) {
         Long id = taken.remove(token);
         Item item = id == null ? null : items.remove(id);
@@ -156,7 +159,7 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
         DataInputStream data = new DataInputStream(in);
         int written = data.readUnsignedByte();
         if (written != FORMAT) {
-            throw new IOException("The format " + written + " of a snapshot is not known here, only " + FORMAT + ".");
+            throw new IOException("Unsupported snapshot format " + written + "; expected " + FORMAT + ".");
         }
         items.clear();
         waiting.clear();

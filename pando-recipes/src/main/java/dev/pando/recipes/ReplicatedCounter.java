@@ -9,9 +9,9 @@ import dev.pando.RaftOptions;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A number of 64 bits that all members share; 0 at first. An addition whose sum does not fit is refused
- * ({@link dev.pando.CommandRejectedException}) and changes nothing. Errors as in {@link dev.pando.recipes}. May be used by any
- * thread.
+ * A replicated 64-bit counter, initially 0. An addition that would overflow is rejected with
+ * {@link dev.pando.CommandRejectedException} and changes nothing. See {@link dev.pando.recipes} for exceptions. This
+ * class is thread-safe.
  */
 public final class ReplicatedCounter {
     private final Machine<CounterCommand, CounterCommand.Result> machine;
@@ -25,64 +25,64 @@ public final class ReplicatedCounter {
     }
 
     /**
-     * Gives members a counter.
+     * Returns options that register a counter.
      *
-     * @param name no other machine of the cluster has it; for good
+     * @param name the state machine name, which must be unique in the cluster and must never change
      */
     public static RaftOptions register(RaftOptions options, String name) {
         return options.machine(type(name), CounterMachine::new);
     }
 
     /**
-     * The counter of that name, as a member has it.
+     * Returns the counter with that name, accessed through a member.
      *
-     * @throws IllegalArgumentException if it was not registered
+     * @throws IllegalArgumentException if the name was not registered
      */
     public static ReplicatedCounter of(Member member, String name) {
         return new ReplicatedCounter(member.machine(type(name)));
     }
 
-    /** The counter of that name, as a program that is no member has it: see {@link PandoClient#machine}. */
+    /** Returns the counter with that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedCounter of(PandoClient client, String name) {
         return new ReplicatedCounter(client.machine(type(name)));
     }
 
-    /** Adds, and gives back what it came to. Not to be repeated after an unknown outcome: it may count twice then. */
+    /** Adds a delta and returns the new value. Do not retry after an unknown outcome: it may be added twice. */
     public long add(long delta) {
         return machine.submit(new CounterCommand.Add(delta)).value();
     }
 
-    /** As {@link #add}, without waiting. */
+    /** Asynchronous form of {@link #add}. */
     public CompletableFuture<Long> addAsync(long delta) {
         return machine.submitAsync(new CounterCommand.Add(delta)).thenApply(CounterCommand.Result::value);
     }
 
-    /** Adds 1, and gives back what it came to: a number that nobody else gets, as long as all only do that. */
+    /** Adds 1 and returns the new value. The value is unique as long as all callers only increment. */
     public long incrementAndGet() {
         return add(1);
     }
 
-    /** As {@link #incrementAndGet}, without waiting. */
+    /** Asynchronous form of {@link #incrementAndGet}. */
     public CompletableFuture<Long> incrementAndGetAsync() {
         return addAsync(1);
     }
 
     /**
-     * Becomes a value if it is another one now.
+     * Sets the counter to {@code value} if it currently equals {@code expected}.
      *
-     * @return false if it was not, and nothing has changed
+     * @return false if the counter had another value, in which case nothing has changed
      */
     public boolean compareAndSet(long expected, long value) {
         return machine.submit(new CounterCommand.CompareAndSet(expected, value)).done();
     }
 
-    /** As {@link #compareAndSet}, without waiting. */
+    /** Asynchronous form of {@link #compareAndSet}. */
     public CompletableFuture<Boolean> compareAndSetAsync(long expected, long value) {
         return machine.submitAsync(new CounterCommand.CompareAndSet(expected, value))
                 .thenApply(CounterCommand.Result::done);
     }
 
-    /** What it is: at least what anybody was told before. */
+    /** Returns the value, using a linearizable read. */
     public long get() {
         return get(Consistency.LINEARIZABLE);
     }
@@ -91,7 +91,7 @@ public final class ReplicatedCounter {
         return machine.read(new CounterCommand.Read(), consistency).value();
     }
 
-    /** As {@link #get(Consistency)}, without waiting, and without a time limit. */
+    /** Asynchronous form of {@link #get(Consistency)}, with no timeout. */
     public CompletableFuture<Long> getAsync(Consistency consistency) {
         return machine.readAsync(new CounterCommand.Read(), consistency).thenApply(CounterCommand.Result::value);
     }

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Locks by name, each held for a lease. No lock can keep a holder that was away for longer than its lease from believing that it
- * still has it; therefore each time a lock is had has a token, higher than all before. Give it along with whatever is done under
- * the lock, and have whoever does that refuse a token lower than the highest that it has seen.
+ * Named locks, each held for a lease. No lock can stop a holder that paused for longer than its lease from believing
+ * that it still holds the lock. Each acquisition therefore has a fencing token that is higher than all earlier ones.
+ * Pass the token with every action taken under the lock, and make the receiver reject tokens lower than the highest
+ * that it has seen.
  *
- * <p>Locks and owners are named by strings in which surrogates come in pairs; others are refused
- * ({@link IllegalArgumentException}). Leases are 1 ms or more, of replicated time. Errors as in {@link dev.pando.recipes}. May be
- * used by any thread.
+ * <p>Lock and owner names must not contain unpaired surrogates ({@link IllegalArgumentException}). Leases are at least
+ * 1 ms, in replicated time. See {@link dev.pando.recipes} for exceptions. This class is thread-safe.
  */
 public final class ReplicatedLock {
     private final Machine<LockCommand, LockCommand.Result> machine;
@@ -31,76 +31,77 @@ public final class ReplicatedLock {
     }
 
     /**
-     * Gives members locks.
+     * Returns options that register the locks' state machine.
      *
-     * @param name of all of them together; no other machine of the cluster has it; for good
+     * @param name the name of the state machine that holds all the locks; must be unique in the cluster and must never
+     *     change
      */
     public static RaftOptions register(RaftOptions options, String name) {
         return options.machine(type(name), LockMachine::new);
     }
 
     /**
-     * The locks of that name, as a member has them.
+     * Returns the locks registered under that name, accessed through a member.
      *
-     * @throws IllegalArgumentException if they were not registered
+     * @throws IllegalArgumentException if the name was not registered
      */
     public static ReplicatedLock of(Member member, String name) {
         return new ReplicatedLock(member.machine(type(name)));
     }
 
-    /** The locks of that name, as a program that is no member has them: see {@link PandoClient#machine}. */
+    /** Returns the locks registered under that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedLock of(PandoClient client, String name) {
         return new ReplicatedLock(client.machine(type(name)));
     }
 
     /**
-     * Gets a lock, if nobody has it or the lease of whoever had it has ended; does not wait for that. Whoever has it does not get
-     * it once more: after an unknown outcome {@link LockAttempt#holder} of the next attempt says whether one has it already, and
-     * with which token.
+     * Acquires a lock if it is free or its lease has expired, without waiting for it to become free. Locks are not
+     * reentrant. After an unknown outcome, try again: {@link LockAttempt#holder} shows whether you already hold the
+     * lock, and with which token.
      *
-     * @param owner who wants it: to be found in {@link LockHolder}; nothing is compared with it
+     * @param owner a label for the caller, reported in {@link LockHolder}; it is never compared
      */
     public LockAttempt tryLock(String name, String owner, long leaseMs) {
         return attempt(machine.submit(new LockCommand.TryLock(name, owner, Deadlines.duration(leaseMs))));
     }
 
-    /** As {@link #tryLock}, without waiting. */
+    /** Asynchronous form of {@link #tryLock}. */
     public CompletableFuture<LockAttempt> tryLockAsync(String name, String owner, long leaseMs) {
         return machine.submitAsync(new LockCommand.TryLock(name, owner, Deadlines.duration(leaseMs)))
                 .thenApply(ReplicatedLock::attempt);
     }
 
     /**
-     * Has a lease end so long from now, earlier or later than it would have.
+     * Sets the lease to end {@code leaseMs} from now, which may extend or shorten it.
      *
-     * @return false if the lock is not held under that token any more: stop what is done under it
+     * @return false if the lock is no longer held under that token; stop the work that it protects
      */
     public boolean renew(String name, long token, long leaseMs) {
         return machine.submit(new LockCommand.Renew(name, token, Deadlines.duration(leaseMs)))
                 .done();
     }
 
-    /** As {@link #renew}, without waiting. */
+    /** Asynchronous form of {@link #renew}. */
     public CompletableFuture<Boolean> renewAsync(String name, long token, long leaseMs) {
         return machine.submitAsync(new LockCommand.Renew(name, token, Deadlines.duration(leaseMs)))
                 .thenApply(LockCommand.Result::done);
     }
 
     /**
-     * Gives a lock back.
+     * Releases a lock.
      *
-     * @return false if it was not held under that token any more
+     * @return false if the lock was no longer held under that token
      */
     public boolean unlock(String name, long token) {
         return machine.submit(new LockCommand.Unlock(name, token)).done();
     }
 
-    /** As {@link #unlock}, without waiting. */
+    /** Asynchronous form of {@link #unlock}. */
     public CompletableFuture<Boolean> unlockAsync(String name, long token) {
         return machine.submitAsync(new LockCommand.Unlock(name, token)).thenApply(LockCommand.Result::done);
     }
 
-    /** Who has a lock, or had it last and may have lost it since: that its lease has ended shows with the next command only. */
+    /** Returns the current or most recent holder. An expired lease becomes visible only after the next command. */
     public Optional<LockHolder> holder(String name) {
         return holder(name, Consistency.LINEARIZABLE);
     }
@@ -110,7 +111,7 @@ public final class ReplicatedLock {
                 machine.read(new LockCommand.Lookup(name), consistency).holder());
     }
 
-    /** As {@link #holder(String, Consistency)}, without waiting, and without a time limit. */
+    /** Asynchronous form of {@link #holder(String, Consistency)}, with no timeout. */
     public CompletableFuture<Optional<LockHolder>> holderAsync(String name, Consistency consistency) {
         return machine.readAsync(new LockCommand.Lookup(name), consistency)
                 .thenApply(result -> Optional.ofNullable(result.holder()));
@@ -118,6 +119,6 @@ public final class ReplicatedLock {
 
     private static LockAttempt attempt(LockCommand.Result result) {
         return new LockAttempt(
-                result.done(), Objects.requireNonNull(result.holder(), "A lock that was tried has a holder."));
+                result.done(), Objects.requireNonNull(result.holder(), "A lock must have a holder after tryLock."));
     }
 }

@@ -12,12 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Keys and values that all members share. Each value has a version, by which a change can be made to depend on what was read, and
- * may have a time to live, after which it is gone. Values are copied on their way in and out. A key and its value have to fit into
- * {@link RaftOptions#maxEntryBytes}, with a few bytes to spare. Errors as in {@link dev.pando.recipes}. May be used by any thread.
+ * A replicated key-value map. Each value has a version, for conditional updates, and may have a time to live, after
+ * which it expires. Values are copied on the way in and out. A key and its value must fit into
+ * {@link RaftOptions#maxEntryBytes}, with a few bytes to spare. See {@link dev.pando.recipes} for exceptions. This
+ * class is thread-safe.
  *
- * <p>Keys are strings in which surrogates come in pairs; others are refused ({@link IllegalArgumentException}). Times to live are
- * 1 ms or more, of replicated time.
+ * <p>Keys must not contain unpaired surrogates ({@link IllegalArgumentException}). A time to live is at least 1 ms, in
+ * replicated time.
  */
 public final class ReplicatedMap {
     private static final long FOR_GOOD = 0;
@@ -41,20 +42,20 @@ public final class ReplicatedMap {
     }
 
     /**
-     * Gives members a map.
+     * Returns options that register a map.
      *
-     * @param name no other machine of the cluster has it; for good
+     * @param name the state machine name, which must be unique in the cluster and must never change
      */
     public static RaftOptions register(RaftOptions options, String name) {
         return options.machine(type(name), () -> new MapMachine(NOBODY));
     }
 
     /**
-     * Gives members a map, and has this one say what changes in it.
+     * Returns options that register a map, with a watch for the changes that this member applies.
      *
-     * @param executor calls the watch. One that runs one task after the other keeps them in order; where it is slow they pile
-     *     up there, and where it refuses a task that is not told. One that calls at once, on the member's thread, has all
-     *     machines of the member wait, and stops them if the watch throws
+     * @param executor calls the watch. A sequential executor preserves the order of changes. Notifications queue up in
+     *     a slow executor, and are lost if it rejects them. An executor that runs the watch inline, on the member's
+     *     thread, blocks all of the member's state machines, and halts them if the watch throws
      */
     public static RaftOptions register(RaftOptions options, String name, MapWatch watch, Executor executor) {
         MapWatch told = new WatchOnExecutor(watch, executor);
@@ -62,90 +63,90 @@ public final class ReplicatedMap {
     }
 
     /**
-     * The map of that name, as a member has it.
+     * Returns the map with that name, accessed through a member.
      *
-     * @throws IllegalArgumentException if it was not registered
+     * @throws IllegalArgumentException if the name was not registered
      */
     public static ReplicatedMap of(Member member, String name) {
         return new ReplicatedMap(member.machine(type(name)));
     }
 
-    /** The map of that name, as a program that is no member has it: see {@link PandoClient#machine}. */
+    /** Returns the map with that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedMap of(PandoClient client, String name) {
         return new ReplicatedMap(client.machine(type(name)));
     }
 
     /**
-     * The map of that name, as somebody has it who numbers what is to be changed: one change has {@code number}, the next one the next.
-     * See {@link ClientSession#machine}.
+     * Returns the map with that name, accessed through a client session. The first update gets the sequence number
+     * {@code number}, and each further update the next one. See {@link ClientSession#machine}.
      */
     public static ReplicatedMap of(ClientSession session, long number, String name) {
         return new ReplicatedMap(session.machine(type(name), number));
     }
 
-    /** Sets a key, for good. Gives the version that it has now. */
+    /** Sets a key with no expiry, and returns its new version. */
     public long put(String key, byte[] value) {
         return machine.submit(put(key, value, MapCommand.ANY, FOR_GOOD)).number();
     }
 
-    /** Sets a key for a time. Gives the version that it has now. */
+    /** Sets a key with a time to live, and returns its new version. */
     public long put(String key, byte[] value, long ttlMs) {
         return machine.submit(put(key, value, MapCommand.ANY, Deadlines.duration(ttlMs)))
                 .number();
     }
 
-    /** As {@link #put(String, byte[])}, without waiting. */
+    /** Asynchronous form of {@link #put(String, byte[])}. */
     public CompletableFuture<Long> putAsync(String key, byte[] value) {
         return machine.submitAsync(put(key, value, MapCommand.ANY, FOR_GOOD)).thenApply(MapCommand.Result::number);
     }
 
-    /** As {@link #put(String, byte[], long)}, without waiting. */
+    /** Asynchronous form of {@link #put(String, byte[], long)}. */
     public CompletableFuture<Long> putAsync(String key, byte[] value, long ttlMs) {
         return machine.submitAsync(put(key, value, MapCommand.ANY, Deadlines.duration(ttlMs)))
                 .thenApply(MapCommand.Result::number);
     }
 
-    /** Sets a key for good, if it has no value. */
+    /** Sets a key with no expiry, if the key is absent. */
     public MapUpdate putIfAbsent(String key, byte[] value) {
         return compareAndSet(key, MapCommand.ABSENT, value);
     }
 
-    /** Sets a key for a time, if it has no value. */
+    /** Sets a key with a time to live, if the key is absent. */
     public MapUpdate putIfAbsent(String key, byte[] value, long ttlMs) {
         return compareAndSet(key, MapCommand.ABSENT, value, ttlMs);
     }
 
-    /** As {@link #putIfAbsent(String, byte[])}, without waiting. */
+    /** Asynchronous form of {@link #putIfAbsent(String, byte[])}. */
     public CompletableFuture<MapUpdate> putIfAbsentAsync(String key, byte[] value) {
         return compareAndSetAsync(key, MapCommand.ABSENT, value);
     }
 
-    /** As {@link #putIfAbsent(String, byte[], long)}, without waiting. */
+    /** Asynchronous form of {@link #putIfAbsent(String, byte[], long)}. */
     public CompletableFuture<MapUpdate> putIfAbsentAsync(String key, byte[] value, long ttlMs) {
         return compareAndSetAsync(key, MapCommand.ABSENT, value, ttlMs);
     }
 
     /**
-     * Sets a key for good, if its value is the one that was read. After an unknown outcome it is safe to try again: it can't be
-     * done twice.
+     * Sets a key with no expiry, if its current version matches. Retrying after an unknown outcome is safe, because the
+     * update cannot be applied twice.
      *
-     * @param version of {@link MapValue#version}; 0 if there must be none
+     * @param version the expected {@link MapValue#version}, or 0 if the key must be absent
      */
     public MapUpdate compareAndSet(String key, long version, byte[] value) {
         return update(machine.submit(put(key, value, expected(version), FOR_GOOD)));
     }
 
-    /** As {@link #compareAndSet(String, long, byte[])}, for a time. */
+    /** Like {@link #compareAndSet(String, long, byte[])}, with a time to live. */
     public MapUpdate compareAndSet(String key, long version, byte[] value, long ttlMs) {
         return update(machine.submit(put(key, value, expected(version), Deadlines.duration(ttlMs))));
     }
 
-    /** As {@link #compareAndSet(String, long, byte[])}, without waiting. */
+    /** Asynchronous form of {@link #compareAndSet(String, long, byte[])}. */
     public CompletableFuture<MapUpdate> compareAndSetAsync(String key, long version, byte[] value) {
         return machine.submitAsync(put(key, value, expected(version), FOR_GOOD)).thenApply(ReplicatedMap::update);
     }
 
-    /** As {@link #compareAndSet(String, long, byte[], long)}, without waiting. */
+    /** Asynchronous form of {@link #compareAndSet(String, long, byte[], long)}. */
     public CompletableFuture<MapUpdate> compareAndSetAsync(String key, long version, byte[] value, long ttlMs) {
         return machine.submitAsync(put(key, value, expected(version), Deadlines.duration(ttlMs)))
                 .thenApply(ReplicatedMap::update);
@@ -154,29 +155,29 @@ public final class ReplicatedMap {
     /**
      * Removes a key.
      *
-     * @return whether there was one
+     * @return whether the key was present
      */
     public boolean remove(String key) {
         return machine.submit(new MapCommand.Remove(key, MapCommand.ANY)).done();
     }
 
-    /** As {@link #remove(String)}, without waiting. */
+    /** Asynchronous form of {@link #remove(String)}. */
     public CompletableFuture<Boolean> removeAsync(String key) {
         return machine.submitAsync(new MapCommand.Remove(key, MapCommand.ANY)).thenApply(MapCommand.Result::done);
     }
 
-    /** Removes a key, if its value is the one that was read. */
+    /** Removes a key if its current version matches. */
     public MapUpdate remove(String key, long version) {
         return update(machine.submit(new MapCommand.Remove(key, expected(version))));
     }
 
-    /** As {@link #remove(String, long)}, without waiting. */
+    /** Asynchronous form of {@link #remove(String, long)}. */
     public CompletableFuture<MapUpdate> removeAsync(String key, long version) {
         return machine.submitAsync(new MapCommand.Remove(key, expected(version)))
                 .thenApply(ReplicatedMap::update);
     }
 
-    /** What a key has: whatever was answered to anybody before is seen. Empty if it has nothing, or that has run out. */
+    /** Returns a key's value, using a linearizable read. Returns empty if the key is absent or has expired. */
     public Optional<MapValue> get(String key) {
         return get(key, Consistency.LINEARIZABLE);
     }
@@ -185,12 +186,12 @@ public final class ReplicatedMap {
         return value(machine.read(new MapCommand.Lookup(key), consistency));
     }
 
-    /** As {@link #get(String, Consistency)}, without waiting, and without a time limit. */
+    /** Asynchronous form of {@link #get(String, Consistency)}, with no timeout. */
     public CompletableFuture<Optional<MapValue>> getAsync(String key, Consistency consistency) {
         return machine.readAsync(new MapCommand.Lookup(key), consistency).thenApply(ReplicatedMap::value);
     }
 
-    /** How many keys have a value. */
+    /** Returns the number of keys, using a linearizable read. */
     public long size() {
         return size(Consistency.LINEARIZABLE);
     }
@@ -199,19 +200,19 @@ public final class ReplicatedMap {
         return machine.read(new MapCommand.Size(), consistency).number();
     }
 
-    /** As {@link #size(Consistency)}, without waiting, and without a time limit. */
+    /** Asynchronous form of {@link #size(Consistency)}, with no timeout. */
     public CompletableFuture<Long> sizeAsync(Consistency consistency) {
         return machine.readAsync(new MapCommand.Size(), consistency).thenApply(MapCommand.Result::number);
     }
 
     private static MapCommand put(String key, byte[] value, long expected, long ttlMs) {
         return new MapCommand.Put(
-                key, value, expected, ttlMs); // written at once: the caller may change the bytes afterwards
+                key, value, expected, ttlMs); // encoded immediately, so the caller may modify the bytes afterwards
     }
 
     private static long expected(long version) {
         if (version < 0) {
-            throw new IllegalArgumentException("A version is 0 or more, not " + version + ".");
+            throw new IllegalArgumentException("The version must be at least 0, but was " + version + ".");
         }
         return version;
     }

@@ -10,13 +10,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Items to be worked on, in the order in which they were offered. Whoever takes one has it for a lease; if it says neither that
- * the item is done nor renews the lease, the item goes back to its place, and somebody else takes it. So each item is worked on
- * at least once, and may be by two at a time, where one was slower than its lease: {@link QueueItem#token} tells them apart, as
- * that of a {@link ReplicatedLock} does.
+ * A replicated first-in, first-out work queue. A consumer takes an item for a lease. If it neither marks the item as
+ * done nor renews the lease, the item returns to its original position for another consumer. Each item is therefore
+ * processed at least once, and by two consumers at once if one outlasts its lease. {@link QueueItem#token} tells them
+ * apart, like the fencing token of a {@link ReplicatedLock}.
  *
- * <p>Items have to fit into {@link RaftOptions#maxEntryBytes}, with a few bytes to spare, and are copied on their way in and out.
- * Leases are 1 ms or more, of replicated time. Errors as in {@link dev.pando.recipes}. May be used by any thread.
+ * <p>Items must fit into {@link RaftOptions#maxEntryBytes}, with a few bytes to spare, and are copied on the way in and
+ * out. Leases are at least 1 ms, in replicated time. See {@link dev.pando.recipes} for exceptions. This class is
+ * thread-safe.
  */
 public final class ReplicatedQueue {
     private final Machine<QueueCommand, QueueCommand.Result> machine;
@@ -30,97 +31,98 @@ public final class ReplicatedQueue {
     }
 
     /**
-     * Gives members a queue.
+     * Returns options that register a queue.
      *
-     * @param name no other machine of the cluster has it; for good
+     * @param name the state machine name, which must be unique in the cluster and must never change
      */
     public static RaftOptions register(RaftOptions options, String name) {
         return options.machine(type(name), QueueMachine::new);
     }
 
     /**
-     * The queue of that name, as a member has it.
+     * Returns the queue with that name, accessed through a member.
      *
-     * @throws IllegalArgumentException if it was not registered
+     * @throws IllegalArgumentException if the name was not registered
      */
     public static ReplicatedQueue of(Member member, String name) {
         return new ReplicatedQueue(member.machine(type(name)));
     }
 
-    /** The queue of that name, as a program that is no member has it: see {@link PandoClient#machine}. */
+    /** Returns the queue with that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedQueue of(PandoClient client, String name) {
         return new ReplicatedQueue(client.machine(type(name)));
     }
 
-    /** Adds an item at the end, and gives its id. Not to be repeated after an unknown outcome: it may be there twice then. */
+    /** Adds an item at the tail and returns its id. Do not retry after an unknown outcome: it may be added twice. */
     public long offer(byte[] item) {
         return machine.submit(new QueueCommand.Offer(item)).number();
     }
 
-    /** As {@link #offer}, without waiting. */
+    /** Asynchronous form of {@link #offer}. */
     public CompletableFuture<Long> offerAsync(byte[] item) {
         return machine.submitAsync(new QueueCommand.Offer(item)).thenApply(QueueCommand.Result::number);
     }
 
     /**
-     * Takes the first item that nobody has; empty if there is none: does not wait for one. What was taken with an unknown outcome
-     * goes back when its lease ends.
+     * Takes the first item that is not leased, or returns empty without waiting if there is none. An item taken by a
+     * call with an unknown outcome returns to the queue when its lease ends.
      */
     public Optional<QueueItem> take(long leaseMs) {
         return item(machine.submit(new QueueCommand.Take(Deadlines.duration(leaseMs))));
     }
 
-    /** As {@link #take}, without waiting. */
+    /** Asynchronous form of {@link #take}. */
     public CompletableFuture<Optional<QueueItem>> takeAsync(long leaseMs) {
         return machine.submitAsync(new QueueCommand.Take(Deadlines.duration(leaseMs)))
                 .thenApply(ReplicatedQueue::item);
     }
 
     /**
-     * Has a lease end so long from now, earlier or later than it would have.
+     * Sets the lease to end {@code leaseMs} from now, which may extend or shorten it.
      *
-     * @return false if the item is not held under that token any more: stop working on it
+     * @return false if the item is no longer held under that token; stop working on it
      */
     public boolean renew(long token, long leaseMs) {
         return machine.submit(new QueueCommand.Renew(token, Deadlines.duration(leaseMs)))
                 .done();
     }
 
-    /** As {@link #renew}, without waiting. */
+    /** Asynchronous form of {@link #renew}. */
     public CompletableFuture<Boolean> renewAsync(long token, long leaseMs) {
         return machine.submitAsync(new QueueCommand.Renew(token, Deadlines.duration(leaseMs)))
                 .thenApply(QueueCommand.Result::done);
     }
 
     /**
-     * Removes an item for good: it is done.
+     * Marks an item as done and removes it permanently.
      *
-     * @return false if it was not held under that token any more: somebody else has it, or will, or it is done already
+     * @return false if the item was no longer held under that token: another consumer has taken it or will, or it is
+     *     already done
      */
     public boolean done(long token) {
         return machine.submit(new QueueCommand.Done(token)).done();
     }
 
-    /** As {@link #done}, without waiting. */
+    /** Asynchronous form of {@link #done}. */
     public CompletableFuture<Boolean> doneAsync(long token) {
         return machine.submitAsync(new QueueCommand.Done(token)).thenApply(QueueCommand.Result::done);
     }
 
     /**
-     * Puts an item back to its place, before its lease has ended.
+     * Returns an item to its original position before its lease ends.
      *
-     * @return false if it was not held under that token any more
+     * @return false if the item was no longer held under that token
      */
     public boolean giveBack(long token) {
         return machine.submit(new QueueCommand.GiveBack(token)).done();
     }
 
-    /** As {@link #giveBack}, without waiting. */
+    /** Asynchronous form of {@link #giveBack}. */
     public CompletableFuture<Boolean> giveBackAsync(long token) {
         return machine.submitAsync(new QueueCommand.GiveBack(token)).thenApply(QueueCommand.Result::done);
     }
 
-    /** How many items are not done, be they taken or not. */
+    /** Returns the number of items that are not done, including leased ones. */
     public long size() {
         return size(Consistency.LINEARIZABLE);
     }
@@ -129,7 +131,7 @@ public final class ReplicatedQueue {
         return machine.read(new QueueCommand.Size(), consistency).number();
     }
 
-    /** As {@link #size(Consistency)}, without waiting, and without a time limit. */
+    /** Asynchronous form of {@link #size(Consistency)}, with no timeout. */
     public CompletableFuture<Long> sizeAsync(Consistency consistency) {
         return machine.readAsync(new QueueCommand.Size(), consistency).thenApply(QueueCommand.Result::number);
     }

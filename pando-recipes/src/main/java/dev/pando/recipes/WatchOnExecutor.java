@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Has a program's watch called where the program wants it, so that the machine waits for nothing that it does. */
+/** Calls the application's watch on the application's executor, so that the state machine does not wait for it. */
 record WatchOnExecutor(MapWatch watch, Executor executor) implements MapWatch {
 
     @Override
@@ -21,7 +21,7 @@ record WatchOnExecutor(MapWatch watch, Executor executor) implements MapWatch {
         try {
             executor.execute(task);
         } catch (RejectedExecutionException e) {
-            // The program does not want to hear any more; other members' machines go on, and so does this one.
+            // The application no longer accepts notifications. Keep applying commands, as the other members do.
         }
     }
 }

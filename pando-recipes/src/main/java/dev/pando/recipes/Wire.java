@@ -10,19 +10,19 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.Arrays;
 
-/** How numbers, strings and bytes are written in commands, results and snapshots. */
+/** Encodes numbers, strings and byte arrays in the recipes' commands, results and snapshots. */
 final class Wire {
-    /** As large as a payload may be. */
+    /** The largest possible payload. */
     private static final int MAX_BYTES = 64 << 20;
 
-    /** More is made room for only as it comes, whatever is claimed. */
+    /** The initial buffer size. The buffer grows only as data arrives, whatever length the input claims. */
     private static final int FIRST_BYTES = 64 << 10;
 
     private static final int LAST_SHIFT = 63;
 
     private Wire() {}
 
-    /** Seven bits a byte, the lowest first: 1 byte below 128, 10 if negative. */
+    /** Writes a varint, seven bits per byte, lowest first: 1 byte for values below 128, 10 for negative ones. */
     static void writeNumber(DataOutput out, long number) throws IOException {
         long left = number;
         while ((left & ~0x7fL) != 0) {
@@ -41,10 +41,10 @@ final class Wire {
                 return number;
             }
         }
-        throw new IOException("A number has more than 10 bytes.");
+        throw new IOException("A varint is longer than 10 bytes.");
     }
 
-    /** @throws java.nio.charset.CharacterCodingException for half a surrogate pair, which would not come back as it was */
+    /** @throws java.nio.charset.CharacterCodingException for an unpaired surrogate, which would not round-trip */
     static void writeText(DataOutput out, String text) throws IOException {
         if (isAscii(text)) {
             writeNumber(out, text.length());
@@ -65,7 +65,7 @@ final class Wire {
         return true;
     }
 
-    /** @throws java.nio.charset.CharacterCodingException for what is no text */
+    /** @throws java.nio.charset.CharacterCodingException if the bytes are not valid UTF-8 */
     static String readText(DataInput in) throws IOException {
         byte[] bytes = readBytes(in);
         return isAscii(bytes)
@@ -90,7 +90,7 @@ final class Wire {
     static byte[] readBytes(DataInput in) throws IOException {
         long length = readNumber(in);
         if (length < 0 || length > MAX_BYTES) {
-            throw new IOException("What has " + length + " bytes was not written here.");
+            throw new IOException("Invalid length: " + length + " bytes.");
         }
         byte[] bytes = new byte[(int) Math.min(length, FIRST_BYTES)];
         in.readFully(bytes);

@@ -57,7 +57,7 @@ final class SessionMutants {
                                     waiting.addFirst(again);
                                 }
                             }
-                            window = new Window();
+                            window = new InflightWindow();
                             drawSession();
                             startAgain();
                             """),

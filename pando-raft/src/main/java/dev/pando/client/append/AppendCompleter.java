@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Tells callers how their appends ended, and gives their room back. What callers have attached to a future runs on the
- * executor, never on the loop: code that waits there for the client delays other such code, and nothing else.
+ * Completes the futures of appends and releases their pending capacity. Actions that callers attach to a future run on
+ * the executor, never on the loop, so an action that blocks on the client delays only other such actions.
  */
 public final class AppendCompleter {
     private final PendingLimiter room;
@@ -32,7 +32,7 @@ public final class AppendCompleter {
         end(append, () -> append.fail(why));
     }
 
-    /** Hands over what has gathered. Called at the end of each task that ended appends. */
+    /** Passes the batched completions to the executor. Called at the end of each loop task that completed appends. */
     public void flush() {
         if (!batch.isEmpty()) {
             List<Runnable> full = batch;
@@ -49,7 +49,7 @@ public final class AppendCompleter {
         }
     }
 
-    /** Room first: what follows on the future may want to append. */
+    /** Releases capacity before completing the future, because a dependent action may append again. */
     private void complete(ClientAppend append, Runnable completion) {
         room.giveBack(append.payload().length);
         completion.run();

@@ -6,20 +6,20 @@ import dev.pando.RaftException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A payload on its way into the log. */
+/** A payload that a client is appending, with the future of its result. */
 public class ClientAppend {
     private final byte[] payload;
     private final CompletableFuture<Appended> result;
     private final boolean isPrivate;
     private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
-    /** How far it has come. The caller may withdraw what the loop has not sent; whoever is first decides. */
+    /** The append's progress. The caller's withdrawal races with the loop's send; the first one wins. */
     private enum State {
-        /** Not sent, and without a sequence number. */
+        /** Not sent, and has no sequence number. */
         WAITING,
-        /** It has a sequence number, which can't be given to anything else: it may take effect. */
+        /** Has a sequence number, which cannot be reassigned. The append may take effect. */
         SENT,
-        /** The caller doesn't want it any more; it has no effect. */
+        /** Withdrawn before it was sent. The append has no effect. */
         WITHDRAWN
     }
 
@@ -29,27 +29,27 @@ public class ClientAppend {
         this.isPrivate = isPrivate;
     }
 
-    /** Its future is the caller's, who may attach anything to it, and complete it. */
+    /** Creates an append whose future is exposed to the caller, who may attach actions to it or complete it. */
     public static ClientAppend shared(byte[] payload) {
         return new ClientAppend(payload, false);
     }
 
-    /** Its future is only waited for. */
+    /** Creates an append for a blocking call, whose future is only waited for. */
     public static ClientAppend waitedFor(byte[] payload) {
         return new ClientAppend(payload, true);
     }
 
     public static EntryTooLargeException tooLarge(int size, int bound) {
         return new EntryTooLargeException(
-                "A payload of " + size + " bytes is larger than " + bound
-                        + " bytes, the most that this cluster's entries may have: split it, or raise the bound on all members.");
+                "A payload of " + size + " bytes exceeds the cluster's maximum entry size of " + bound
+                        + " bytes. Split the payload, or raise the limit on all members.");
     }
 
     public final byte[] payload() {
         return payload;
     }
 
-    /** Which machine it is a command for; 0 for none. */
+    /** Returns the id of the target state machine, or 0 for a plain payload. */
     int machine() {
         return 0;
     }
@@ -62,17 +62,17 @@ public class ClientAppend {
         return result;
     }
 
-    /** Whether no code of the caller's runs when the future completes. */
+    /** Returns true if completing the future runs no application code. */
     final boolean isPrivate() {
         return isPrivate;
     }
 
-    /** It gets a sequence number now; false if it was withdrawn. */
+    /** Marks the append as sent, before it gets a sequence number. Returns false if it was withdrawn. */
     final boolean send() {
         return state.compareAndSet(State.WAITING, State.SENT);
     }
 
-    /** It won't be sent; false if it was, or was withdrawn already. */
+    /** Withdraws the append. Returns false if it was already sent or withdrawn. */
     public final boolean withdraw() {
         return state.compareAndSet(State.WAITING, State.WITHDRAWN);
     }

@@ -20,16 +20,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client and what it has under way: opens it when the first payload is there, numbers payloads, sends
- * them, and sends them again under the same numbers until they are known to be committed, through whichever member.
- * Never gives a payload a second number: what was sent in a session that the cluster has forgotten may have taken
- * effect, and ends as {@link OutcomeUnknownException} (§6.3). Keeps the session from expiring while there is nothing to
- * append. Runs on the loop.
+ * Manages a client's session and its in-flight appends. It opens the session for the first payload, assigns sequence
+ * numbers, and retries under the same numbers, through any member, until the payloads are committed. It also keeps the
+ * session alive while the client is idle. Runs on the client's event loop.
+ *
+ * <p>A payload never gets a second sequence number. If the cluster has dropped the session, payloads sent in it may
+ * have taken effect, so they fail with {@link OutcomeUnknownException} (§6.3).
  */
 public final class ClientAppender {
     private static final int MAX_PACKET_BYTES = 256 << 10;
 
-    /** With so many packets under way others wait, and by that grow: batches form without a timer. */
+    /** The limit on packets in flight. Further payloads wait and so form batches without a timer. */
     private static final int MAX_PACKETS_UNDER_WAY = 16;
 
     private static final long CROWDED_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -38,14 +39,14 @@ public final class ClientAppender {
     private static final long USELESS_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long HALTED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Members keep results of a session's latest commands in as many bytes: no more should be under way. */
+    /** Members cache this many bytes of results per session, so the results in flight should not exceed it. */
     private static final int RESULT_BYTES_UNDER_WAY = 1 << 20;
 
-    /** What they count for each besides its bytes. */
+    /** The overhead that members count for each cached result. */
     private static final int RESULT_OVERHEAD_BYTES = 128;
 
     private static final String LOST =
-            "The command has taken effect, once; its result is not known any more, or larger than a client is sent.";
+            "The command took effect once, but its result is no longer cached or is too large to send to a client.";
 
     private final ClientLoop loop;
     private final FailoverConnection link;
@@ -55,46 +56,46 @@ public final class ClientAppender {
     private final Backoff backoff;
     private final long ttlMs;
 
-    /** Without a sequence number yet, in the order of the calls. */
+    /** Appends that have no sequence number yet, in call order. */
     private final ArrayDeque<ClientAppend> waiting = new ArrayDeque<>();
 
     private InflightWindow window = new InflightWindow();
     private long session;
 
-    /** Whether the cluster has said that it has the session; stays so until it says that it hasn't. */
+    /** Whether the cluster has confirmed the session. Stays true until the session is found to be gone. */
     private boolean isOpen;
 
-    /** The index of the entry that opened it; says nothing before that. */
+    /** The index of the entry that opened the session; valid only while it is open. */
     private long openedIndex;
 
-    /** Of the latest request to open the session. */
+    /** The id of the latest request to open the session. */
     private long openRequest;
 
-    /** Set while nothing is sent because something was refused, or could not be sent. */
+    /** Set while sending is paused after a rejection or a failed send. */
     private ClientLoop.@Nullable Timer pause;
 
-    /** Runs while an answer is due: when it rings, what is unanswered is sent again. */
+    /** Runs while a response is due. When it fires, unacknowledged appends are retried. */
     private ClientLoop.@Nullable Timer patience;
 
     private long patienceNanos = FIRST_PATIENCE_NANOS;
 
-    /** After trouble, one packet is sent and no other before it is acknowledged. */
+    /** Set after a failure: only one packet may be in flight until it is acknowledged. */
     private boolean isProbing;
 
-    /** When something was last acknowledged, a member connected to, or nothing due. */
+    /** The time of the last progress: an acknowledgement, a new connection, or the end of an idle period. */
     private long progressNanos;
 
-    /** How large results are, about: the largest of late. Says how many commands may be under way. */
+    /** An estimate of the result size (a decaying maximum), which limits the number of commands in flight. */
     private long resultBytes;
 
-    /** Why commands are not carried out where this was last connected; empty if nothing is known against that. */
+    /** Why the last member used does not apply commands; empty if no halt is known. */
     private volatile String halted = "";
 
     private final SessionKeepAlive renewal;
 
     /**
-     * @param requestIds gives numbers that no other request of the link has
-     * @param ttlMs how long its session is to live, in replicated time, when nothing is heard of it
+     * @param requestIds supplies request ids that are unique on the connection
+     * @param ttlMs how long the session may be idle before it expires, in replicated time
      */
     public ClientAppender(
             ClientLoop loop,
@@ -128,12 +129,12 @@ public final class ClientAppender {
         return waiting.isEmpty() && window.isEmpty();
     }
 
-    /** Whether something is to be sent, or an answer due. */
+    /** Returns whether there is something to send or a response is due. */
     public boolean needsLink() {
         return !isIdle() || renewal.isDue();
     }
 
-    /** To be sent after all that was given before. {@link #proceed} sends it. */
+    /** Queues an append behind all earlier ones. {@link #proceed} sends it. */
     public void add(ClientAppend append) {
         if (isIdle()) {
             progressNanos = loop.nanoTime();
@@ -141,12 +142,12 @@ public final class ClientAppender {
         waiting.add(append);
     }
 
-    /** It was withdrawn: forgets it if it is still here. */
+    /** Removes a withdrawn append from the queue, if it is still there. */
     public void forget(ClientAppend append) {
         waiting.remove(append);
     }
 
-    /** A member is connected: what it may not have is sent (again). */
+    /** Called when a member is connected. Sends or resends everything that the member may not have. */
     public void linkUp() {
         if (renewal.isDue()) {
             renewSession(false);
@@ -160,7 +161,7 @@ public final class ClientAppender {
         stopTimers();
     }
 
-    /** Sends what may be sent now. */
+    /** Sends as much as the current limits allow. */
     public void proceed() {
         if (isIdle() || pause != null || !link.isUp()) {
             return;
@@ -189,7 +190,7 @@ public final class ClientAppender {
         }
     }
 
-    /** An answer to a request that isn't of the link or of {@link Requests}. */
+    /** Handles the rejection of the request to open the session, and ignores other rejections. */
     public void received(Packet.Refused refused) {
         if (refused.requestId() != openRequest || isOpen) {
             return;
@@ -197,7 +198,7 @@ public final class ClientAppender {
         Refusal refusal = refused.refusal();
         if (refusal.code() == Refusal.Code.INVALID) {
             stopTimers();
-            failWaiting(append -> new NotDoneException("No session could be opened: " + refusal.detail()));
+            failWaiting(append -> new NotDoneException("Could not open a client session: " + refusal.detail()));
         } else {
             tryAgainLater(refusal);
         }
@@ -264,7 +265,7 @@ public final class ClientAppender {
     }
 
     public void received(Packet.AppendRefused refused) {
-        // From which number on doesn't matter: a packet may have been taken in part, and 0 stands for all that is due.
+        // The sequence number is ignored: a packet may have been partly accepted, and 0 means all outstanding appends.
         if (refused.session() != session) {
             return;
         }
@@ -276,19 +277,19 @@ public final class ClientAppender {
             return;
         }
         switch (refusal.code()) {
-            case NO_SESSION -> giveUpSession("The cluster has forgotten this client's session: " + refusal.detail());
-            case INVALID -> giveUpSession("The cluster refused what was appended: " + refusal.detail());
+            case NO_SESSION -> giveUpSession("The cluster no longer has this client's session: " + refusal.detail());
+            case INVALID -> giveUpSession("The cluster rejected the append: " + refusal.detail());
             case HALTED -> goElsewhereLater(refusal.detail());
             default -> tryAgainLater(refusal);
         }
     }
 
-    /** Why commands that wait do so, for messages; empty where it is not known. Any thread. */
+    /** Returns why pending commands are stalled, for error messages; empty if unknown. Thread-safe. */
     public String whyHalted() {
         return halted;
     }
 
-    /** This member's machines go no further. Perhaps none do: so not too often. */
+    /** Fails over because this member's state machines have halted. Backs off first, since all may have halted. */
     private void goElsewhereLater(String why) {
         halted = " " + why;
         if (pause == null) {
@@ -296,7 +297,7 @@ public final class ClientAppender {
             pause = loop.schedule(HALTED_PAUSE_NANOS, () -> {
                 pause = null;
                 if (window.isEmpty()) {
-                    proceed(); // what has come meanwhile
+                    proceed(); // sends appends that were queued during the back-off
                 } else {
                     link.moveOn(why);
                 }
@@ -304,12 +305,12 @@ public final class ClientAppender {
         }
     }
 
-    /** Ends everything that is pending. */
+    /** Fails all pending appends. */
     public void close(String why) {
         stopTimers();
         renewal.end();
-        failSent(append -> new OutcomeUnknownException(why + " It was sent, and may yet be appended."));
-        failWaiting(append -> new NotDoneException(why + " It had not been sent."));
+        failSent(append -> new OutcomeUnknownException(why + " The request was sent and may still be committed."));
+        failWaiting(append -> new NotDoneException(why + " The request was not sent."));
     }
 
     private void openSession() {
@@ -318,16 +319,16 @@ public final class ClientAppender {
         startPatience();
     }
 
-    /** Whatever is under way: an acknowledgement may be of what was appended long ago. */
+    /** Sends a renewal even if appends are in flight, because their acknowledgements may refer to old entries. */
     private void renewSession(boolean isRepeated) {
         if (isRepeated && window.isEmpty() && link.isUp() && isUseless()) {
-            link.moveOn("The member did not have this client's session renewed.");
+            link.moveOn("The member did not renew this client's session.");
         }
         link.need();
         link.send(new Packet.Append(session, openedIndex, 0, false, 0, List.of()));
     }
 
-    /** Nothing of it is in doubt, so that nobody needs to hear that it is gone: what comes next goes into another. */
+    /** Replaces an idle session. No append is in doubt, so no caller is notified; later appends use the new one. */
     private void forgetIdleSession() {
         if (isOpen && window.isEmpty()) {
             window = new InflightWindow();
@@ -342,7 +343,7 @@ public final class ClientAppender {
         return hasAny && pause == null && window.packetsUnderWay() < limit;
     }
 
-    /** Whether what waits next may get a sequence number. */
+    /** Returns whether the next queued append may get a sequence number. */
     private boolean hasRoom() {
         ClientAppend next = waiting.peek();
         boolean areResultsHeld = next == null
@@ -352,7 +353,7 @@ public final class ClientAppender {
         return !window.isFull() && areResultsHeld;
     }
 
-    /** Sends one packet of what comes next; false if the connection doesn't take it now. */
+    /** Sends the next packet. Returns false if the connection cannot accept it now. */
     private boolean sendPacket() {
         List<byte[]> payloads = new ArrayList<>();
         long first = skipCommitted(window.cursor());
@@ -391,7 +392,10 @@ public final class ClientAppender {
         return sequence;
     }
 
-    /** What has this number, or gets it now; null if there is nothing to send under it. */
+    /**
+     * Returns the append with this sequence number, assigning the number to a queued append if it is unused. Returns
+     * null if there is nothing to send under it.
+     */
     private @Nullable ClientAppend at(long sequence) {
         if (sequence < window.end()) {
             return window.get(sequence);
@@ -420,7 +424,10 @@ public final class ClientAppender {
         }
     }
 
-    /** Goes back to the first that is not acknowledged, after a moment; elsewhere, if this member is of no use. */
+    /**
+     * Retries from the first unacknowledged append after a back-off, or fails over if this member is closed or makes no
+     * progress.
+     */
     private void tryAgainLater(Refusal refusal) {
         if (pause != null) {
             return;
@@ -459,12 +466,12 @@ public final class ClientAppender {
         });
     }
 
-    /** No answer for a while, though the link is up: it was lost behind the member, or takes long. */
+    /** Handles a response timeout on a live connection: the request was lost beyond the member, or is slow. */
     private void ranOutOfPatience() {
         if (link.queuedBytes() > 0) {
             startPatience();
         } else if (isUseless()) {
-            link.moveOn("The member did not answer what was appended within "
+            link.moveOn("The member did not respond to an append within "
                     + TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - progressNanos) + " ms.");
         } else {
             patienceNanos = Math.min(LONGEST_PATIENCE_NANOS, 2 * patienceNanos);
@@ -488,14 +495,14 @@ public final class ClientAppender {
         }
     }
 
-    /** What was sent in this session can't be sent again; what was not goes on in another. */
+    /** Abandons the session. Appends sent in it cannot be retried and fail; unsent ones continue in a new session. */
     private void giveUpSession(String why) {
         stopTimers();
         FailoverConnection.Peer peer = link.peer();
         int bound = peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes();
         failSent(append -> append.payload().length > bound
                 ? ClientAppend.tooLarge(append.payload().length, bound)
-                : new OutcomeUnknownException(why + " It was sent, and may have been appended before that."));
+                : new OutcomeUnknownException(why + " The request was sent and may have been committed earlier."));
         drawSession();
         proceed();
     }

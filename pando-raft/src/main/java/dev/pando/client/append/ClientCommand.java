@@ -3,14 +3,14 @@ package dev.pando.client.append;
 import dev.pando.RaftException;
 import java.util.concurrent.CompletableFuture;
 
-/** A command on its way into the log, and from there to its machine. */
+/** A state machine command that a client is submitting, with the future of its outcome. */
 public final class ClientCommand extends ClientAppend {
     private final int machine;
     private final CompletableFuture<byte[]> outcome = new CompletableFuture<>();
 
     /**
-     * @param machine that it is for, by number
-     * @param isPrivate whether its future is only waited for
+     * @param machine the id of the target state machine
+     * @param isPrivate whether the future is only waited for, and never exposed to the caller
      */
     public ClientCommand(int machine, byte[] payload, boolean isPrivate) {
         super(payload, isPrivate);
@@ -22,7 +22,7 @@ public final class ClientCommand extends ClientAppend {
         return machine;
     }
 
-    /** What came of it, as members write it. */
+    /** Returns the future of the encoded outcome. */
     public CompletableFuture<byte[]> outcome() {
         return outcome;
     }

@@ -4,22 +4,22 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has a sequence number and is not known to be committed: a ring of {@link #CAPACITY}. Sequence numbers are
- * {@code first} up to, but not including, {@code end}.
+ * A ring buffer of the appends that have a sequence number and are not known to be committed. It holds up to
+ * {@link #CAPACITY} appends, numbered from {@code first} (inclusive) to {@code end} (exclusive).
  */
 final class InflightWindow {
-    /** For how many of its latest sequence numbers every member remembers where they stand. */
+    /** Equals the number of a session's latest sequence numbers whose log positions every member remembers. */
     static final int CAPACITY = 1024;
 
     private final @Nullable ClientAppend[] ring = new @Nullable ClientAppend[CAPACITY];
 
-    /** Where the packets that are on their way end: each the sequence number after its last. */
+    /** For each packet in flight, the sequence number after its last append. */
     private final ArrayDeque<Long> packetEnds = new ArrayDeque<>();
 
     private long first = 1;
     private long end = 1;
 
-    /** What to send next; between first and end. */
+    /** The next sequence number to send, between first and end. */
     private long cursor = 1;
 
     boolean isEmpty() {
@@ -42,12 +42,12 @@ final class InflightWindow {
         return cursor;
     }
 
-    /** Packets that were sent and not wholly acknowledged. */
+    /** Returns the number of packets that were sent and are not fully acknowledged. */
     int packetsUnderWay() {
         return packetEnds.size();
     }
 
-    /** Gives the next sequence number. */
+    /** Adds an append under the next sequence number. */
     void add(ClientAppend append) {
         if (isFull()) {
             throw new IllegalStateException("The window is full: " + first + " to " + end + ".");
@@ -56,32 +56,32 @@ final class InflightWindow {
         end++;
     }
 
-    /** Null if it is known to be committed although something before it isn't. */
+    /** Returns the append, or null if it is already known to be committed while an earlier one is not. */
     @Nullable ClientAppend get(long sequence) {
         return ring[slot(checked(sequence))];
     }
 
-    /** Everything before this has gone out in a packet. */
+    /** Records that a packet was sent with the appends before this sequence number. */
     void sentUpTo(long newCursor) {
         cursor = newCursor;
         packetEnds.add(newCursor);
     }
 
-    /** Nothing before this needs to be sent. */
+    /** Advances the cursor past appends that need not be sent. */
     void skipTo(long newCursor) {
         cursor = newCursor;
     }
 
-    /** All that is not acknowledged is to be sent again. */
+    /** Rewinds the cursor so that all unacknowledged appends are sent again. */
     void goBack() {
         cursor = first;
         packetEnds.clear();
     }
 
     /**
-     * Takes what is known to be committed; null if that was known already.
+     * Removes and returns a committed append, or returns null if it was already removed.
      *
-     * @param sequence of the window
+     * @param sequence a sequence number within the window
      */
     @Nullable ClientAppend take(long sequence) {
         int slot = slot(checked(sequence));
@@ -90,7 +90,7 @@ final class InflightWindow {
         return taken;
     }
 
-    /** Moves up to the first that is not known to be committed. */
+    /** Slides the window to the first append that is not known to be committed. */
     void advance() {
         while (first < end && ring[slot(first)] == null) {
             first++;
@@ -103,7 +103,8 @@ final class InflightWindow {
 
     private long checked(long sequence) {
         if (sequence < first || sequence >= end) {
-            throw new IllegalArgumentException(sequence + " is not from " + first + " to " + end + ".");
+            throw new IllegalArgumentException(
+                    "Sequence number " + sequence + " is outside the window [" + first + ", " + end + ").");
         }
         return sequence;
     }

@@ -6,15 +6,14 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Bounds what is pending, in payloads and in bytes, by making callers wait: first come, first served, so that a large
- * payload isn't starved by small ones. A payload larger than the bound gets in when nothing else is pending. Any
- * thread.
+ * Applies back-pressure by limiting the count and bytes of pending payloads. Callers wait in arrival order, so small
+ * payloads cannot starve a large one. A payload of any size is admitted when nothing else is pending. Thread-safe.
  */
 public final class PendingLimiter {
     private final int maxCount;
     private final long maxBytes;
 
-    /** Held by the one caller that is next. */
+    /** Held by the caller that is next in line. */
     private final ReentrantLock turnstile = new ReentrantLock(true);
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -31,9 +30,9 @@ public final class PendingLimiter {
     }
 
     /**
-     * Waits for room, up to a time, and takes it.
+     * Acquires capacity for one payload, waiting up to the timeout.
      *
-     * @return false if this was closed
+     * @return false if the limiter is closed
      */
     public boolean take(long size, long limitNanos) throws InterruptedException, TimeoutException {
         long deadline = System.nanoTime() + limitNanos;
@@ -58,7 +57,7 @@ public final class PendingLimiter {
         }
     }
 
-    /** Takes room if there is some now; not once this was closed. */
+    /** Acquires capacity if it is available now and the limiter is open. */
     public boolean tryTake(long size) {
         lock.lock();
         try {
@@ -72,7 +71,7 @@ public final class PendingLimiter {
         }
     }
 
-    /** Takes room whether there is any or not: for those who would otherwise wait for themselves. */
+    /** Acquires capacity even beyond the limits, for callers that would deadlock if they waited. */
     public void takeAnyway(long size) {
         lock.lock();
         try {
@@ -93,7 +92,7 @@ public final class PendingLimiter {
         }
     }
 
-    /** Nobody waits any more. */
+    /** Closes the limiter and wakes all waiting callers. */
     public void close() {
         lock.lock();
         try {

@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a session from expiring: asks for its renewal when nothing was heard of it for a third of the time that it lives,
- * and again until something is. That time is a clock of the cluster's, which goes slower than this one's or about as fast;
- * two thirds are left for what may go wrong. Runs on the loop.
+ * Keeps a session from expiring. It requests a renewal once the session has been inactive for a third of its time to
+ * live, and repeats the request until activity is confirmed. The time to live is in replicated time, which runs no
+ * faster than roughly the local clock, so two thirds remain for retries. Runs on the client's event loop.
  */
 final class SessionKeepAlive {
     private static final int PAUSES_BEFORE_DUE = 4;
@@ -17,21 +17,24 @@ final class SessionKeepAlive {
     private final long pauseNanos;
     private final Session session;
 
-    /** When an entry of the session was last known to be in the log. */
+    /** When an entry of the session was last confirmed to be in the log. */
     private long heardNanos;
 
-    /** Whether renewal was asked for since then, and nothing heard. */
+    /** Whether a renewal has been requested since then and is unconfirmed. */
     private boolean isDue;
 
     /** Runs as long as there is a session. */
     private ClientLoop.@Nullable Timer timer;
 
-    /** What is renewed. Called on the loop. */
+    /** The session to keep alive. Called on the loop. */
     interface Session {
-        /** @param isRepeated whether it was asked for before, and nothing came of that */
+        /** @param isRepeated whether an earlier renewal request went unconfirmed */
         void renew(boolean isRepeated);
 
-        /** Nothing was heard of it for all the time that it lives: unless something is under way in it, it is given up. */
+        /**
+         * Called after a whole time to live without confirmation. The session is abandoned unless appends are in
+         * flight.
+         */
         void lost();
     }
 
@@ -41,25 +44,25 @@ final class SessionKeepAlive {
         this.session = session;
     }
 
-    /** Whether the session waits to be renewed: somebody should be connected to. */
+    /** Returns whether a renewal is outstanding, so that a connection is needed. */
     boolean isDue() {
         return isDue;
     }
 
-    /** There is a session from now on. */
+    /** Starts tracking a newly opened session. */
     void begin() {
         end();
         heard();
         ringAfter(PAUSES_BEFORE_DUE * pauseNanos);
     }
 
-    /** An entry of it is in the log. */
+    /** Records that an entry of the session is in the log. */
     void heard() {
         heardNanos = loop.nanoTime();
         isDue = false;
     }
 
-    /** There is none any more. */
+    /** Stops tracking the session. */
     void end() {
         isDue = false;
         if (timer != null) {

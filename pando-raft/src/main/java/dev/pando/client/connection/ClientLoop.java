@@ -3,27 +3,27 @@ package dev.pando.client.connection;
 import java.util.concurrent.Executor;
 
 /**
- * Time and a thread for a client: runs its tasks one after the other, so that what they alone touch needs no locks.
- * Real in production; virtual where a whole client runs on simulated time.
+ * A client's event loop and clock. It runs tasks one at a time, so state that only those tasks access needs no locks.
+ * Production uses a real thread; the simulator uses virtual time.
  */
 public interface ClientLoop extends Executor {
 
-    /** Runs the task after those that were given before it. Any thread. Dropped when the loop is closed. */
+    /** Runs the task after those submitted earlier, or drops it if the loop is closed. Thread-safe. */
     @Override
     void execute(Runnable task);
 
-    /** Runs the task when this time has passed. Only from the loop's own tasks. */
+    /** Runs the task after a delay. Must be called on the loop. */
     Timer schedule(long delayNanos, Runnable task);
 
-    /** Monotonic time; only differences mean something. */
+    /** Returns monotonic time; only differences are meaningful. */
     long nanoTime();
 
-    /** Runs no further task. Any thread; doesn't wait. */
+    /** Stops running tasks, without waiting. Thread-safe. */
     void close();
 
-    /** A task that is scheduled. */
+    /** A scheduled task. */
     interface Timer {
-        /** It won't run, unless it has. Only from the loop's own tasks. */
+        /** Cancels the task unless it has already run. Must be called on the loop. */
         void cancel();
     }
 }

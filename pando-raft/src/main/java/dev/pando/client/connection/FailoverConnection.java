@@ -19,16 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection at a time to some member, kept up while its owner needs it: goes on to the next address when a member
- * is lost, refuses, or is silent for too long while an answer is due. Runs on the loop.
+ * Maintains a connection to one member at a time, for as long as its owner needs one. It fails over to the next address
+ * when the connection is lost or rejected, or when the member stays unresponsive while a response is due. Runs on the
+ * client's event loop.
  */
 public final class FailoverConnection {
-    /** The request id of {@link #PING_PACKET}, and of what a member says of its own accord when its roster changes. */
+    /** The request id of {@link #PING_PACKET}, and of the status that a member pushes when its roster changes. */
     public static final long PING = 0;
 
     /**
-     * Asked on each new connection, and of members that are silent; the reply also tells where the others are. As if
-     * forwarded, so that the member says what it knows itself, at once, and doesn't ask its leader.
+     * Sent on each new connection and to unresponsive members; the reply also lists the other members' addresses. It is
+     * marked as forwarded so that the member responds immediately instead of asking its leader.
      */
     private static final Packet PING_PACKET = new Packet.Status(PING, true);
 
@@ -45,43 +46,48 @@ public final class FailoverConnection {
     private final Owner owner;
     private final Backoff backoff;
 
-    /** The connection that is up or opening; null where there is none. */
+    /** The connection that is open or opening, or null if there is none. */
     private @Nullable Attempt current;
 
-    /** Set while the link waits before it tries the next address. */
+    /** Set during the back-off before the next connection attempt. */
     private ClientLoop.@Nullable Timer pause;
 
-    /** The member that was last connected to, and where. */
+    /** The member that was connected most recently. */
     private @Nullable Peer peer;
 
-    /** The address to try next; null for the one after the last that was tried. */
+    /** The address to try next, or null for the one after the last tried. */
     private @Nullable String preferred;
 
     private String lastTried = "";
 
-    /** Connections that ended, or never came about, since something was last received. */
+    /** The number of connections that closed or failed to open since a packet was last received. */
     private int failuresInARow;
 
     private boolean closed;
 
-    /** Who uses a link. Called on the loop. */
+    /** The user of the connection. Called on the loop. */
     public interface Owner {
-        /** Whether an answer is due, or something waits to be sent: then the link is kept up, and may not be silent. */
+        /**
+         * Returns whether a response is due or there is something to send. While true, the connection is kept open and
+         * the member must stay responsive.
+         */
         boolean needsLink();
 
-        /** A member is there: send it what is to be sent. */
+        /** Called when a member is connected, so that the owner can send its pending requests. */
         void up();
 
         void received(Packet packet);
 
-        /** A connection did not come about; {@link KnownAddresses} knows why. Another will be tried. */
+        /**
+         * Called when a connection attempt fails. {@link KnownAddresses} has the reason, and another attempt follows.
+         */
         default void notReached() {}
 
-        /** The connection is gone; what was sent on it may or may not have arrived. */
+        /** Called when the connection is lost. Packets sent on it may or may not have arrived. */
         void down();
     }
 
-    /** A member, as its address and its welcome say. */
+    /** A member's address, and the details from its handshake. */
     public record Peer(String address, MemberId id, int maxEntryBytes) {}
 
     public FailoverConnection(
@@ -93,12 +99,12 @@ public final class FailoverConnection {
         this.backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1), random);
     }
 
-    /** The first address to try, rather than the first that the caller gave. */
+    /** Sets the address to try first, instead of the first configured one. */
     public void prefer(String address) {
         preferred = address;
     }
 
-    /** The owner needs the link from now on: connects if it isn't up or on its way. */
+    /** Starts connecting, unless a connection is open or an attempt is in progress or scheduled. */
     public void need() {
         if (!closed && current == null && pause == null) {
             connect();
@@ -109,26 +115,26 @@ public final class FailoverConnection {
         return current != null && current.isUp;
     }
 
-    /** The member that was last connected to; null before the first. */
+    /** Returns the member that was connected most recently, or null before the first connection. */
     public @Nullable Peer peer() {
         return peer;
     }
 
-    /** Sends now or not at all; false if the link isn't up, or has more queued than the network takes. */
+    /** Sends a packet now or not at all. Returns false if the connection is down or its send queue is full. */
     public boolean send(Packet packet) {
         Attempt attempt = current;
         return attempt != null && attempt.isUp && attempt.connection().send(0, packet);
     }
 
-    /** Bytes that are queued here and not yet handed to the network. */
+    /** Returns the number of bytes queued and not yet written to the network. */
     public long queuedBytes() {
         return current == null ? 0 : current.connection().queuedBytes();
     }
 
     /**
-     * The member that this is connected to is of no use: drops it and goes on to the next.
+     * Drops the current connection and fails over to the next address.
      *
-     * @param why one sentence for a person
+     * @param why a human-readable sentence
      */
     public void moveOn(String why) {
         Attempt attempt = current;
@@ -137,7 +143,7 @@ public final class FailoverConnection {
         }
     }
 
-    /** Ends it for good; the owner hears nothing more. */
+    /** Closes the connection permanently. The owner gets no further calls. */
     public void close() {
         closed = true;
         if (pause != null) {
@@ -168,7 +174,7 @@ public final class FailoverConnection {
         return all.get((all.indexOf(lastTried) + 1) % all.size());
     }
 
-    /** The current connection has ended, or never came about. */
+    /** Handles a connection that closed or failed to open. */
     private void ended(Attempt attempt, CloseReason reason) {
         LOG.debug("No connection to {}: {}", attempt.address, reason.detail());
         attempt.cancelTimer();
@@ -185,7 +191,7 @@ public final class FailoverConnection {
         }
     }
 
-    /** Tries the next address: at once, unless all have failed in a row. */
+    /** Tries the next address, immediately or, if all addresses have failed in a row, after a back-off. */
     private void goOn() {
         if (failuresInARow < addresses.all().size()) {
             connect();
@@ -204,14 +210,14 @@ public final class FailoverConnection {
         return Math.min(LONGEST_OPENING_NANOS, FIRST_OPENING_NANOS << Math.min(rounds, 8));
     }
 
-    /** One connection, from dialling to its end. What the transport's threads tell it goes to the loop first. */
+    /** One connection, from dialling until it closes. Callbacks from transport threads are passed to the loop. */
     private final class Attempt implements ConnectionHandler {
         private final String address;
         private @Nullable Connection connection;
         private boolean isUp;
         private ClientLoop.@Nullable Timer timer;
 
-        /** When something was last received, or the owner began to wait for it. */
+        /** When a packet was last received, or the owner started waiting for one. */
         private long heardNanos;
 
         private long queuedAtLastTick;
@@ -224,7 +230,7 @@ public final class FailoverConnection {
             long limitNanos = openingLimitNanos();
             timer = loop.schedule(
                     limitNanos,
-                    () -> drop("Nobody answered at " + address + " within " + TimeUnit.NANOSECONDS.toMillis(limitNanos)
+                    () -> drop("No response from " + address + " within " + TimeUnit.NANOSECONDS.toMillis(limitNanos)
                             + " ms."));
             connection = transport.connect(address, Hello.client(addresses.cluster()), this);
         }
@@ -232,7 +238,7 @@ public final class FailoverConnection {
         Connection connection() {
             Connection open = connection;
             if (open == null) {
-                throw new IllegalStateException("The attempt at " + address + " has not begun.");
+                throw new IllegalStateException("The connection attempt to " + address + " has not started.");
             }
             return open;
         }
@@ -322,7 +328,7 @@ public final class FailoverConnection {
             owner.received(packet);
         }
 
-        /** Sees to it that a member which has died, or a network which has parted, is noticed. */
+        /** Detects a dead member or a network partition: pings an unresponsive member, and eventually drops it. */
         private void tick() {
             timer = loop.schedule(TICK_NANOS, this::tick);
             long queued = connection().queuedBytes();
@@ -334,8 +340,8 @@ public final class FailoverConnection {
             }
             long silentNanos = loop.nanoTime() - heardNanos;
             if (silentNanos >= SILENCE_NANOS) {
-                drop("The member at " + address + " was silent for " + TimeUnit.NANOSECONDS.toMillis(silentNanos)
-                        + " ms while an answer was due.");
+                drop("The member at " + address + " did not respond for " + TimeUnit.NANOSECONDS.toMillis(silentNanos)
+                        + " ms.");
             } else if (silentNanos >= PING_AFTER_NANOS) {
                 send(PING_PACKET);
             }

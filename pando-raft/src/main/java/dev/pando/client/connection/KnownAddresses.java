@@ -15,30 +15,30 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Where members may be found, and what is known of their cluster: the addresses that the caller gave, which stay, and
- * those that members told of, which the latest roster replaces. Owned by the loop, except for {@link #troubles}.
+ * The member addresses and cluster id known to a client. Addresses that the caller configured are kept forever; those
+ * learned from members are replaced by each newer roster. Confined to the loop, except for {@link #troubles}.
  */
 public final class KnownAddresses {
     private final List<String> given;
     private final Set<String> told = new LinkedHashSet<>();
 
-    /** The last failure of each address that has failed since something last came from it. */
+    /** The latest failure of each address, cleared when a packet arrives from that address. */
     private final Map<String, CloseReason> failures = new LinkedHashMap<>();
 
-    /** For each member the latest configuration that it was seen in. */
+    /** For each member, the index of the latest configuration that contained it. */
     private final Map<MemberId, Long> lastSeen = new HashMap<>();
 
     private ClusterId cluster = ClusterId.UNKNOWN;
 
-    /** Of the roster that {@link #told} is from. */
+    /** The index of the roster that {@link #learned} came from. */
     private long rosterIndex;
 
-    /** What each address last said, for messages; written by the loop, read by any thread. */
+    /** The latest errors of all addresses, for error messages. Written by the loop, read by any thread. */
     private volatile String troubles = "";
 
     public KnownAddresses(List<String> given) {
         if (given.isEmpty()) {
-            throw new IllegalArgumentException("Give the address of one member or more, as HOST:PORT.");
+            throw new IllegalArgumentException("At least one member address is required, as HOST:PORT.");
         }
         this.given = given.stream()
                 .map(Address::parse)
@@ -47,19 +47,19 @@ public final class KnownAddresses {
                 .toList();
     }
 
-    /** Those that the caller gave, for messages. Any thread. */
+    /** Returns the configured addresses, for error messages. Thread-safe. */
     public String given() {
         return String.join(", ", given);
     }
 
-    /** All of them, each once, in the order in which they are tried. */
+    /** Returns all addresses, without duplicates, in the order in which they are tried. */
     List<String> all() {
         Set<String> all = new LinkedHashSet<>(given);
         all.addAll(told);
         return new ArrayList<>(all);
     }
 
-    /** Unknown until the first member has said it; never changes afterwards. */
+    /** Returns the cluster id, which is unknown until the first handshake and never changes afterwards. */
     public ClusterId cluster() {
         return cluster;
     }
@@ -68,7 +68,7 @@ public final class KnownAddresses {
         cluster = found;
     }
 
-    /** A member says who belongs to the cluster. */
+    /** Learns the members' addresses from a status. */
     void learn(Packet.StatusReply status) {
         for (Packet.MemberStatus member : status.members()) {
             lastSeen.merge(member.id(), status.configurationIndex(), Math::max);
@@ -80,7 +80,7 @@ public final class KnownAddresses {
         }
     }
 
-    /** A member says who may know better. */
+    /** Learns the leader's address from a rejection. */
     void learn(Packet.Refusal refusal) {
         String leader = refusal.leader();
         if (leader != null) {
@@ -88,7 +88,7 @@ public final class KnownAddresses {
         }
     }
 
-    /** Whether this roster is newer than the latest in which the member was seen, and has it no more. */
+    /** Returns whether this status has a newer roster than any that contained the member, and omits the member. */
     public boolean showsRemoval(Packet.StatusReply status, MemberId member) {
         return status.configurationIndex() > lastSeen.getOrDefault(member, 0L)
                 && status.members().stream().noneMatch(m -> m.id().equals(member));
@@ -105,7 +105,7 @@ public final class KnownAddresses {
         }
     }
 
-    /** Whether every address that was given has said no in a way that trying again won't change. */
+    /** Returns whether every configured address has rejected the client permanently. */
     public boolean allRefused() {
         return given.stream().allMatch(address -> {
             CloseReason reason = failures.get(address);
@@ -113,7 +113,7 @@ public final class KnownAddresses {
         });
     }
 
-    /** What each address that doesn't work has last said, as the end of a message; may be empty. Any thread. */
+    /** Returns the latest errors of the failing addresses, to append to a message; may be empty. Thread-safe. */
     public String troubles() {
         return troubles;
     }

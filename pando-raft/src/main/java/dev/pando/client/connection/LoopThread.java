@@ -8,9 +8,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A loop on a thread of its own: a daemon, so that a client that nobody closed keeps no program alive. */
+/** A {@link ClientLoop} on its own daemon thread, so that an unclosed client does not keep the JVM alive. */
 public final class LoopThread implements ClientLoop {
-    /** More than a century: due times don't overflow. */
+    /** More than a century, yet small enough that due times do not overflow. */
     private static final long LONGEST_DELAY_NANOS = Long.MAX_VALUE / 2;
 
     private final Consumer<Throwable> onFailure;
@@ -24,13 +24,16 @@ public final class LoopThread implements ClientLoop {
     /** Guarded by lock. */
     private boolean closed;
 
-    // Only the thread touches what follows.
+    // Only the loop thread accesses the following fields.
     private final PriorityQueue<Scheduled> timers = new PriorityQueue<>(
             Comparator.<Scheduled>comparingLong(t -> t.dueNanos).thenComparingLong(t -> t.order));
     private final long originNanos = System.nanoTime();
     private long timersMade;
 
-    /** @param onFailure hears, on the thread, of what a task let out; the loop goes on until it is closed */
+    /**
+     * @param onFailure called on the loop thread with any exception that a task throws; the loop keeps running until it
+     *     is closed
+     */
     public LoopThread(String name, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
         this.thread = new Thread(this::run, name);
@@ -45,7 +48,7 @@ public final class LoopThread implements ClientLoop {
         return Thread.currentThread() == thread;
     }
 
-    /** Waits until the thread has ended, but not for longer than this, and not if the caller is interrupted. */
+    /** Waits until the thread ends, the timeout elapses or the caller is interrupted. */
     public void awaitEnd(long limitMs) {
         try {
             thread.join(limitMs);
@@ -75,7 +78,7 @@ public final class LoopThread implements ClientLoop {
         return timer;
     }
 
-    /** From 0 on, so that due times can be compared as numbers. */
+    /** Starts at 0, so that due times can be compared directly. */
     @Override
     public long nanoTime() {
         return System.nanoTime() - originNanos;
@@ -118,7 +121,7 @@ public final class LoopThread implements ClientLoop {
         }
     }
 
-    /** Waits for tasks or a timer; null when the loop is closed. */
+    /** Waits for tasks or a due timer. Returns null once the loop is closed. */
     private @Nullable ArrayDeque<Runnable> take() {
         Scheduled next = timers.peek();
         lock.lock();
@@ -142,13 +145,13 @@ public final class LoopThread implements ClientLoop {
         }
     }
 
-    /** Waits; true if it is this time already, false if something else may have happened. */
-    @SuppressWarnings("WaitNotInLoop") // the caller has the loop
+    /** Waits until the due time. Returns true if it was reached, and false on an earlier wake-up. */
+    @SuppressWarnings("WaitNotInLoop") // the caller loops
     private boolean awaitUntil(long dueNanos) {
         try {
             return work.awaitNanos(dueNanos - nanoTime()) <= 0;
         } catch (InterruptedException e) {
-            // Nobody has a reason to interrupt this thread: it ends by being closed.
+            // Interrupts are ignored: only close() stops this thread.
             return false;
         }
     }

@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the cluster do something to itself, by whichever member the link has: asks again, and elsewhere if need be, until
- * it is done or refused for good, or time is up. What does harm if it is done twice is not asked again once it may have
- * been begun. Runs on the loop.
+ * Sends admin operations to the connected member. It retries, failing over if necessary, until an operation succeeds,
+ * is rejected permanently or times out. An operation that is unsafe to repeat is not retried once it may have started.
+ * Runs on the client's event loop.
  */
 public final class AdminRequests {
     static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -31,14 +31,14 @@ public final class AdminRequests {
     private final LongSupplier requestIds;
     private final KnownAddresses addresses;
 
-    /** In the order in which they were given. */
+    /** The pending operations by request id, in submission order. */
     private final Map<Long, Given> open = new LinkedHashMap<>();
 
     /**
-     * One of them.
+     * A pending operation.
      *
-     * @param order what is wanted, and what was said about it
-     * @param done completed on the loop; nothing that waits may follow on it
+     * @param order the operation and its retry state
+     * @param done completed on the loop, so dependent actions must not block
      */
     private record Given(AdminRetryState order, CompletableFuture<@Nullable Void> done, ClientLoop.Timer limit) {}
 
@@ -53,7 +53,7 @@ public final class AdminRequests {
         return open.isEmpty();
     }
 
-    /** @param done completed on the loop; nothing that waits may follow on it */
+    /** @param done completed on the loop, so dependent actions must not block */
     public void give(AdminOperation order, CompletableFuture<@Nullable Void> done) {
         long id = requestIds.getAsLong();
         open.put(id, new Given(new AdminRetryState(order), done, loop.schedule(LIMIT_NANOS, () -> ranOut(id))));
@@ -66,7 +66,7 @@ public final class AdminRequests {
 
     public void linkDown() {
         new LinkedHashMap<>(open).forEach((id, given) -> {
-            RaftException failure = given.order().lost("The connection was lost before the answer came.");
+            RaftException failure = given.order().lost("The connection was lost before the response arrived.");
             if (failure != null) {
                 end(id, failure);
             }
@@ -83,7 +83,7 @@ public final class AdminRequests {
         if (given == null || transferred.leader() != null) {
             end(id, null);
         } else {
-            sendAgainUnless(id, given.order().lost("The member that was asked could not say how it ended."));
+            sendAgainUnless(id, given.order().lost("The member could not determine the outcome."));
         }
     }
 
@@ -108,7 +108,7 @@ public final class AdminRequests {
     private void send(long id) {
         Given given = open.get(id);
         if (given == null || given.order().isAwaiting()) {
-            return; // a link that came up meanwhile has sent it
+            return; // already sent on a connection that opened in the meantime
         }
         if (!link.send(given.order().request(id))) {
             given.order().notSent();

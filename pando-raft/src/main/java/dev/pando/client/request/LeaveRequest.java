@@ -20,9 +20,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has one member, and no other, leave its cluster. Uses a connection of its own, which insists on that member, so that
- * a client that falls back to another member never takes the wrong one out. If the answer is lost, a later roster
- * without the member is answer enough. Runs on the loop.
+ * Asks one specific member to leave its cluster. It uses its own connection, pinned to that member's id, so a failover
+ * can never remove the wrong member. If the response is lost, a later roster without the member counts as success. Runs
+ * on the client's event loop.
  */
 public final class LeaveRequest implements ConnectionHandler {
     static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(90);
@@ -42,12 +42,12 @@ public final class LeaveRequest implements ConnectionHandler {
 
     private @Nullable Connection connection;
 
-    /** Whether the member may have heard of it. */
+    /** Whether the member may have received the request. */
     private boolean wasSent;
 
     private String trouble = "";
 
-    /** @param done completed on the loop; nothing that waits may follow on it */
+    /** @param done completed on the loop, so dependent actions must not block */
     public LeaveRequest(
             ClientLoop loop,
             Transport transport,
@@ -78,12 +78,12 @@ public final class LeaveRequest implements ConnectionHandler {
         }
     }
 
-    /** Ends it, for a reason that is a sentence. */
+    /** Fails the request. The reason must be a full sentence. */
     public void fail(String why) {
         end(
                 wasSent
-                        ? new OutcomeUnknownException(why + " It was asked to, and may yet do so.")
-                        : new NotDoneException(why + " It could not be asked to."));
+                        ? new OutcomeUnknownException(why + " The leave request was sent; the member may still leave.")
+                        : new NotDoneException(why + " The leave request was not sent."));
     }
 
     @Override
@@ -124,10 +124,10 @@ public final class LeaveRequest implements ConnectionHandler {
     }
 
     private void refused(Connection from, Packet.Refusal refusal) {
-        trouble = " It said: " + refusal.detail();
+        trouble = " Last response: " + refusal.detail();
         switch (refusal.code()) {
             case INVALID ->
-                end(new NotDoneException("The member at " + member.address() + " does not leave: " + refusal.detail()));
+                end(new NotDoneException("The member at " + member.address() + " cannot leave: " + refusal.detail()));
             case CLOSED -> from.close();
             default -> loop.schedule(backoff.nextDelayNanos(), () -> ask(from));
         }
@@ -138,17 +138,17 @@ public final class LeaveRequest implements ConnectionHandler {
         if (done.isDone()) {
             return;
         }
-        trouble = " The connection to it: " + reason.detail();
+        trouble = " Last connection error: " + reason.detail();
         if (wasSent) {
             askOthers();
         } else if (reason.isRefusedForGood()) {
-            fail("The member does not let this client in: " + reason.detail());
+            fail("The member rejected this client: " + reason.detail());
         } else {
             beginLater();
         }
     }
 
-    /** It was asked, and then the connection was lost: it may have left. */
+    /** Checks the roster after the connection was lost with the request sent, since the member may have left. */
     private void askOthers() {
         questions.askStatus(ASK_OTHERS_NANOS, new StatusRequests.Asker() {
             @Override

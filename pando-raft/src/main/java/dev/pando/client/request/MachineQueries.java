@@ -17,14 +17,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the machines of whichever member is connected to, again and elsewhere if need be: asking has no effect. Runs on the
- * loop.
+ * Sends state machine queries to the connected member. Queries have no side effects, so they are retried freely, with
+ * failover if necessary. Runs on the client's event loop.
  */
 public final class MachineQueries {
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long HALTED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** So long one member is asked before another one is; longer each time, since a machine may take its time. */
+    /** How long to wait for a member before failing over. Doubles each time, since a state machine may be slow. */
     private static final long FIRST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long LONGEST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(48);
@@ -34,28 +34,28 @@ public final class MachineQueries {
     private final LongSupplier requestIds;
     private final KnownAddresses addresses;
 
-    /** In the order in which they were asked. */
+    /** The pending queries by request id, in submission order. */
     private final Map<Long, Query> open = new LinkedHashMap<>();
 
-    /** How often somebody was connected to: says which connection it is. */
+    /** The number of connections so far, which identifies the current one. */
     private long connections;
 
-    /** Since when the oldest of them has waited for the member that is connected to, or the last answer came from it. */
+    /** When the wait for the connected member began, or when its last response arrived. */
     private long sinceNanos;
 
     private long patienceNanos = FIRST_PATIENCE_NANOS;
 
-    /** Rings as long as any are open. */
+    /** Fires periodically while queries are pending. */
     private ClientLoop.@Nullable Timer timer;
 
-    /** One that is not answered yet. */
+    /** A pending query. */
     private static final class Query {
         private final MachineType<?, ?> machine;
         private final Packet.Query packet;
         private final CompletableFuture<byte[]> answer;
         private ClientLoop.@Nullable Timer limit;
 
-        /** What was last said against it; empty if nothing was. */
+        /** The latest rejection of this query, or empty if there was none. */
         private String trouble = "";
 
         Query(MachineType<?, ?> machine, Packet.Query packet, CompletableFuture<byte[]> answer) {
@@ -107,12 +107,12 @@ public final class MachineQueries {
     }
 
     private void ranOutOfTime(Query query, long limitNanos) {
-        query.answer.completeExceptionally(new NoLeaderException("The read of " + query.machine
-                + " was not answered within " + TimeUnit.NANOSECONDS.toMillis(limitNanos) + " ms. Try again."
+        query.answer.completeExceptionally(new NoLeaderException("The read of state " + query.machine
+                + " got no response within " + TimeUnit.NANOSECONDS.toMillis(limitNanos) + " ms. Try again."
                 + query.trouble + addresses.troubles()));
     }
 
-    /** Nobody waits for it any more. */
+    /** Forgets a query that has completed or was cancelled. */
     private void over(long id) {
         Query query = open.remove(id);
         if (query != null && query.limit != null) {
@@ -147,7 +147,8 @@ public final class MachineQueries {
             case INVALID -> {
                 over(refused.requestId());
                 query.answer.completeExceptionally(
-                        new NotDoneException("The member can't answer for " + query.machine + ": " + refusal.detail()));
+                        new NotDoneException(
+                                "The member rejected the read of state " + query.machine + ": " + refusal.detail()));
             }
             case CLOSED -> link.moveOn(refusal.detail());
             case HALTED -> {
@@ -187,7 +188,7 @@ public final class MachineQueries {
             }
             if (link.isUp() && loop.nanoTime() - sinceNanos >= patienceNanos) {
                 patienceNanos = Math.min(LONGEST_PATIENCE_NANOS, 2 * patienceNanos);
-                link.moveOn("The member did not answer what its machines were asked.");
+                link.moveOn("The member did not respond to a state machine query.");
             }
             ringLater();
         });

@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Asks members what changes nothing, how they are or up to where the log is committed, again and elsewhere if need be, until
- * an answer comes or time is up. Runs on the loop.
+ * Sends status and ReadIndex requests. They have no side effects, so they are retried, with failover if necessary,
+ * until a response arrives or they time out. Runs on the client's event loop.
  */
 public final class StatusRequests {
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -27,10 +27,10 @@ public final class StatusRequests {
     private final LongSupplier requestIds;
     private final KnownAddresses addresses;
 
-    /** In the order in which they were asked. */
+    /** The pending requests by id, in submission order. */
     private final Map<Long, Question> open = new LinkedHashMap<>();
 
-    /** Who asks how a member is. Hears one of the two, once, on the loop. */
+    /** Receives the result of a status request. Exactly one method is called, once, on the loop. */
     public interface Asker {
         void told(Packet.StatusReply status);
 
@@ -38,9 +38,9 @@ public final class StatusRequests {
     }
 
     /**
-     * What was asked, and who hears of it.
+     * A pending request and its callbacks.
      *
-     * @param packet made of the question's id
+     * @param packet builds the packet for a request id
      */
     private record Question(
             LongFunction<Packet> packet,
@@ -61,17 +61,17 @@ public final class StatusRequests {
 
     public void askStatus(long limitNanos, Asker asker) {
         ask(
-                "No member said how it is within ",
+                "No member reported its status within ",
                 id -> new Packet.Status(id, false),
                 limitNanos,
                 answer -> asker.told((Packet.StatusReply) answer),
                 asker::notTold);
     }
 
-    /** Up to where the log is committed, all that was acknowledged before included (§6.4). */
+    /** Requests a commit index that covers every append acknowledged before this call (ReadIndex, §6.4). */
     public void askReadIndex(long limitNanos, LongConsumer told, Consumer<RaftException> notTold) {
         ask(
-                "No leader said up to where the log is committed within ",
+                "No leader reported the commit index within ",
                 id -> new Packet.ReadIndex(id, false, false),
                 limitNanos,
                 answer -> told.accept(((Packet.ReadIndexReply) answer).index()),
@@ -122,7 +122,8 @@ public final class StatusRequests {
             return;
         }
         switch (refusal.code()) {
-            case INVALID -> end(id, () -> new NoLeaderException("The member does not tell: " + refusal.detail()));
+            case INVALID ->
+                    end(id, () -> new NoLeaderException("The member rejected the request: " + refusal.detail()));
             case CLOSED -> link.moveOn(refusal.detail());
             default -> loop.schedule(AGAIN_NANOS, () -> send(id));
         }

@@ -18,11 +18,11 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumer's end of a tail. The loop puts entries in and never waits; how many it may hold is bounded by the credit
- * that {@link TailStream} has given, and what the consumer takes becomes credit again.
+ * The consumer's side of a tail: a blocking buffer of entries. The loop adds entries without blocking. The credit that
+ * {@link TailStream} grants to the member bounds the buffer's size, and consumed entries are returned as new credit.
  */
 public final class TailBuffer implements Listener {
-    /** Taken entries are told of in portions: one message for many entries. */
+    /** Consumed bytes are reported in batches of this size, so that one message covers many entries. */
     private static final long PORTION_BYTES = TailStream.BUFFER_BYTES / 4;
 
     private final LongConsumer taken;
@@ -35,23 +35,23 @@ public final class TailBuffer implements Listener {
     private long takenBytes;
     private boolean isClosed;
 
-    /** Why nothing more will be put in; null while it may be. */
+    /** Why the stream ended, or null while more entries may arrive. */
     private @Nullable End end;
 
-    /** @param isFailure false where all that was asked for has been put in */
+    /** @param isFailure false if all requested entries were delivered */
     private record End(
             boolean isFailure, String why, @Nullable Throwable cause) {}
 
     /**
-     * @param taken hears of bytes of records that the consumer has taken; on its thread
-     * @param onClose runs when the consumer has closed it; more than once if it does so more than once
+     * @param taken called on the consumer's thread with the number of record bytes consumed
+     * @param onClose runs each time the consumer closes the listener
      */
     TailBuffer(LongConsumer taken, Runnable onClose) {
         this.taken = taken;
         this.onClose = onClose;
     }
 
-    /** More entries, in order. */
+    /** Adds entries, in order. */
     void put(List<LogEntry> more) {
         lock.lock();
         try {
@@ -64,12 +64,12 @@ public final class TailBuffer implements Listener {
         }
     }
 
-    /** All that was asked for has been put in. */
+    /** Ends the stream normally: all requested entries have been added. */
     void complete(String why) {
         end(new End(false, why, null));
     }
 
-    /** What was put in can still be taken, and nothing more will come. */
+    /** Ends the stream with an error. Buffered entries can still be consumed. */
     public void fail(String why, @Nullable Throwable cause) {
         end(new End(true, why, cause));
     }
@@ -78,7 +78,7 @@ public final class TailBuffer implements Listener {
     public Entry next() {
         Entry entry = take(Long.MAX_VALUE);
         if (entry == null) {
-            throw ended("The entries have ended: ");
+            throw ended("The entry stream has ended: ");
         }
         return entry;
     }
@@ -87,7 +87,7 @@ public final class TailBuffer implements Listener {
     public Optional<Entry> poll(Duration timeout) {
         Entry entry = take(Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)));
         if (entry == null && (isClosed() || hasFailed())) {
-            throw ended("The entries have ended: ");
+            throw ended("The entry stream has ended: ");
         }
         return Optional.ofNullable(entry);
     }
@@ -125,7 +125,7 @@ public final class TailBuffer implements Listener {
         }
     }
 
-    /** Waits; null if time is up or the entries have ended. */
+    /** Waits for an entry. Returns null on timeout or at the end of the stream. */
     private @Nullable Entry take(long limitNanos) {
         LogEntry entry;
         long portion = 0;
@@ -147,7 +147,7 @@ public final class TailBuffer implements Listener {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedOperationException(
-                    "The thread was interrupted while it waited for an entry; none was lost.", e);
+                    "The thread was interrupted while waiting for an entry; none was lost.", e);
         }
         if (portion > 0) {
             taken.accept(portion);
@@ -167,7 +167,7 @@ public final class TailBuffer implements Listener {
         return entries.poll();
     }
 
-    /** Whether all that was put in has been taken, and nothing more will come. */
+    /** Returns whether the stream has ended and all buffered entries were consumed. */
     public boolean hasEnded() {
         lock.lock();
         try {
@@ -216,7 +216,7 @@ public final class TailBuffer implements Listener {
         }
     }
 
-    /** Ends where the entries were all taken or the listener was closed; throws where they were cut short. */
+    /** Ends when all entries are consumed or the listener is closed, and throws if the stream failed. */
     private final class Entries implements Iterator<Entry> {
         private @Nullable Entry ahead;
 
@@ -225,7 +225,7 @@ public final class TailBuffer implements Listener {
             if (ahead == null) {
                 ahead = take(Long.MAX_VALUE);
                 if (ahead == null && !isClosed() && hasFailed()) {
-                    throw ended("The entries were cut short: ");
+                    throw ended("The entry stream ended early: ");
                 }
             }
             return ahead != null;
@@ -234,12 +234,12 @@ public final class TailBuffer implements Listener {
         @Override
         public Entry next() {
             if (!hasNext()) {
-                throw new NoSuchElementException("The entries have ended: " + whyEnded());
+                throw new NoSuchElementException("The entry stream has ended: " + whyEnded());
             }
             Entry entry = ahead;
             ahead = null;
             if (entry == null) {
-                throw new IllegalStateException("An entry that was there is gone: a listener is for one thread.");
+                throw new IllegalStateException("The listener was used by several threads at once; use only one.");
             }
             return entry;
         }

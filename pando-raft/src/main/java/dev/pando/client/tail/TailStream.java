@@ -14,9 +14,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member's end of a tail: reads committed entries from one member at a time, over a link of its own, and goes on
- * at the next index with another. Checks that indexes have no gap and no repeat. The member may send what it has
- * credit for: never more than the buffer is large, except for the rest of one entry. Runs on the loop.
+ * The network side of a tail. It streams committed entries from one member at a time over its own connection, and
+ * continues at the next index after a failover. It checks that indexes have no gaps or duplicates. Flow control is
+ * credit-based: the member may send at most the buffer's size, plus the remainder of one entry. Runs on the client's
+ * event loop.
  */
 public final class TailStream implements FailoverConnection.Owner {
     public static final long BUFFER_BYTES = 4 << 20;
@@ -28,22 +29,22 @@ public final class TailStream implements FailoverConnection.Owner {
     private final TailBuffer buffer;
     private final boolean follow;
 
-    /** The index of the entry that is due. Only grows. */
+    /** The index of the next expected entry. Only increases. */
     private long next;
 
-    /** Bytes of records that were put into the buffer and not yet taken, as far as it has told. */
+    /** The record bytes added to the buffer and not yet reported as consumed. */
     private long heldBytes;
 
-    /** Bytes of records that the member may still send; below 0 when an entry went beyond. Valid while running. */
+    /** The record bytes that the member may still send; negative if an entry overshot. Valid while running. */
     private long creditBytes;
 
-    /** Whether the member has been asked on this connection. */
+    /** Whether the tail request has been sent on the current connection. */
     private boolean isRunning;
 
     private long requestId;
     private boolean isOver;
 
-    /** @param onEnd called on the loop, once, when it is over */
+    /** @param onEnd called once, on the loop, when the stream ends */
     public TailStream(
             ClientLoop loop,
             Transport transport,
@@ -66,7 +67,7 @@ public final class TailStream implements FailoverConnection.Owner {
         return buffer;
     }
 
-    /** @param address of the member to begin with, null for any */
+    /** @param address the address of the member to try first, or null for any */
     public void begin(@Nullable String address) {
         if (address != null) {
             link.prefer(address);
@@ -74,7 +75,7 @@ public final class TailStream implements FailoverConnection.Owner {
         link.need();
     }
 
-    /** Ends it early; the reason is a sentence. */
+    /** Ends the stream early. The reason completes a sentence. */
     public void end(String why) {
         if (!isOver) {
             buffer.fail(why, null);
@@ -123,11 +124,11 @@ public final class TailStream implements FailoverConnection.Owner {
     private void received(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             if (entry.index() != next) {
-                broken("entry " + entry.index() + " where entry " + next + " was due");
+                broken("entry " + entry.index() + " when entry " + next + " was expected");
                 return;
             }
             if (creditBytes <= 0) {
-                broken("entry " + next + " although it had no credit left for it");
+                broken("entry " + next + " without flow-control credit");
                 return;
             }
             next++;
@@ -140,9 +141,9 @@ public final class TailStream implements FailoverConnection.Owner {
 
     private void ended(long lastIndex) {
         if (lastIndex >= next) {
-            broken("the end of the log at " + lastIndex + " where entry " + next + " was due");
+            broken("the end of the log at " + lastIndex + " when entry " + next + " was expected");
         } else {
-            buffer.complete("all up to index " + (next - 1) + " was read.");
+            buffer.complete("all entries up to index " + (next - 1) + " were read.");
             over();
         }
     }
@@ -151,14 +152,15 @@ public final class TailStream implements FailoverConnection.Owner {
         isRunning = false;
         switch (refusal.code()) {
             case INVALID ->
-                end("the member at " + member() + " does not send entries from " + next + " on: " + refusal.detail());
+                end("the member at " + member() + " rejected the request for entries from index " + next + ": "
+                        + refusal.detail());
             case CLOSED -> link.moveOn(refusal.detail());
             default -> loop.schedule(backoff.nextDelayNanos(), this::ask);
         }
     }
 
     private void broken(String what) {
-        String why = "the member at " + member() + " sent " + what + ": it is broken, or not what it says it is.";
+        String why = "the member at " + member() + " sent " + what + ", which violates the protocol.";
         buffer.fail(why, new IllegalStateException(why));
         over();
     }
@@ -168,7 +170,7 @@ public final class TailStream implements FailoverConnection.Owner {
         return peer == null ? "an unknown address" : peer.address();
     }
 
-    /** The consumer has taken so much: the member may send as much again. */
+    /** Returns consumed bytes to the member as new credit. */
     private void taken(long bytes) {
         heldBytes -= bytes;
         if (isOver) {
@@ -179,7 +181,7 @@ public final class TailStream implements FailoverConnection.Owner {
         } else if (link.send(new Packet.TailCredit(requestId, bytes))) {
             creditBytes += bytes;
         } else {
-            link.moveOn("The member at " + member() + " did not take what was sent to it.");
+            link.moveOn("The connection to the member at " + member() + " is not accepting data.");
         }
     }
 

@@ -175,7 +175,7 @@ final class LeadershipTransferTest {
         RaftException failure = failure(transfer, 2 * ELECTION_TIMEOUT_MS);
         assertThat(failure)
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("Leadership was not handed over: Member "
+                .hasMessage("Leadership was not transferred: Member "
                         + id(target).brief() + " did not take over within 1000 ms; member "
                         + id(leader).brief() + " leads on.");
         appends.forEach(append -> {
@@ -209,7 +209,7 @@ final class LeadershipTransferTest {
         for (MemberId target : List.of(id(learner), new MemberId(1, 2))) {
             assertThat(failure(member.transferLeadershipAsync(target), QUICKLY_MS))
                     .isInstanceOf(NotDoneException.class)
-                    .hasMessage("Leadership was not handed over: There is no other voter " + target + ".");
+                    .hasMessage("Leadership was not transferred: There is no other voter " + target + ".");
         }
         assertThat(cluster.leader()).isSameAs(leader);
     }
@@ -222,7 +222,7 @@ final class LeadershipTransferTest {
         cluster.runFor(2 * ELECTION_TIMEOUT_MS);
         assertThat(failure(SimulatedCluster.member(others.get(1)).transferLeadershipAsync(id), QUICKLY_MS))
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("Leadership was not handed over: Member " + id.brief()
+                .hasMessage("Leadership was not transferred: Member " + id.brief()
                         + " was not heard from within an election timeout.");
     }
 
@@ -231,7 +231,7 @@ final class LeadershipTransferTest {
         others.forEach(other -> cluster.await(SimulatedCluster.member(other).leaveAsync()));
         assertThat(failure(SimulatedCluster.member(leader).transferLeadershipAsync(), QUICKLY_MS))
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("Leadership was not handed over: There is no other voter that was heard from within an"
+                .hasMessage("Leadership was not transferred: There is no other voter that was heard from within an"
                         + " election timeout.");
     }
 

@@ -180,7 +180,7 @@ final class BenchCommandTest {
                 "bench --clients 2              | --clients are for --processes",
                 "bench --processes --clients 0  | --clients is 1 to 1000, not 0",
                 "bench --processes --clients 1  | --in-flight 4096 takes more --clients: each has 1024 at most",
-                "bench --processes --election-timeout 1ms | An election timeout",
+                "bench --processes --election-timeout 1ms | The election timeout",
                 "bench --keys 0                 | --keys is 1 to 10000000, not 0",
                 "bench --seconds 0              | --seconds is 1 to 86400, not 0",
                 "bench --warm-up -1             | --warm-up is 0 to 86400, not -1",

@@ -151,7 +151,7 @@ final class ChaosCommandTest {
                 "--operations-per-second 5 | --operations-per-second is 20 to 10000, not 5",
                 "--faults kill,boom  | there is no fault 'boom'; there are kill, pause, restart, membership, replace, partition, slow, full-disk, clock-jump, authority",
                 "--reads eventual    | 'eventual' is none of linearizable, lease and local",
-                "--election-timeout 1ms | An election timeout is 50 ms to 1 min, not 1 ms",
+                "--election-timeout 1ms | The election timeout must be 50 ms to 1 min, but was 1 ms",
                 "--network pigeons   | --network is namespaces, relay or auto, not 'pigeons'"
             })
     void whatMakesNoSenseIsRefusedBeforeAnythingStarts(String options, String message) {
