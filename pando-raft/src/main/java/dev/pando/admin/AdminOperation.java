@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * An admin operation (a membership change or a leadership transfer) and its retry rules.
  *
- * @param undone the start of an error message, without a final period, stating that the operation did not take effect
+ * @param failurePrefix the start of an error message, without a final period, stating that the operation did not take effect
  * @param isRepeatable whether a retry is safe even if the operation may already have taken effect
- * @param isRefusalSure whether a rejection by a leader that has lost leadership proves that it did not start the
+ * @param rejectionMeansNotStarted whether a rejection by a leader that has lost leadership proves that it did not start the
  *     operation. False for membership changes, which may already be in the next leader's log
- * @param isRefusalFinal whether a permanent rejection also proves that no earlier attempt took effect
+ * @param rejectionCoversEarlierAttempts whether a permanent rejection also proves that no earlier attempt took effect
  * @param request builds the request packet for a request id
  */
 public record AdminOperation(
-        String undone,
+        String failurePrefix,
         boolean isRepeatable,
-        boolean isRefusalSure,
-        boolean isRefusalFinal,
+        boolean rejectionMeansNotStarted,
+        boolean rejectionCoversEarlierAttempts,
         LongFunction<Packet> request) {
 
     public static AdminOperation removal(MemberId member) {

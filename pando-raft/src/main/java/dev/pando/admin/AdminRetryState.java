@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #closed}.
  */
 public final class AdminRetryState {
-    private final AdminOperation order;
+    private final AdminOperation operation;
 
     /** Whether the latest request is still waiting for a response. */
     private volatile boolean isAwaiting;
@@ -25,16 +25,16 @@ public final class AdminRetryState {
     private volatile boolean mayHaveBegun;
 
     /** The latest rejection, for error messages. */
-    private @Nullable Refusal trouble;
+    private @Nullable Refusal lastRejection;
 
-    public AdminRetryState(AdminOperation order) {
-        this.order = order;
+    public AdminRetryState(AdminOperation operation) {
+        this.operation = operation;
     }
 
     /** Returns the packet for an attempt that the caller is about to send. */
     public Packet request(long id) {
         isAwaiting = true;
-        return order.request().apply(id);
+        return operation.request().apply(id);
     }
 
     /** Returns whether the latest request is still waiting for a response. */
@@ -55,16 +55,16 @@ public final class AdminRetryState {
      */
     public @Nullable RaftException refused(Refusal refusal, boolean wasSent) {
         isAwaiting = false;
-        trouble = refusal;
+        lastRejection = refusal;
         boolean isStale = refusal.code() == Refusal.Code.STALE;
         if (isStale || refusal.code() == Refusal.Code.INVALID) {
-            if (mayHaveBegun && !order.isRefusalFinal()) {
+            if (mayHaveBegun && !operation.rejectionCoversEarlierAttempts()) {
                 return unknown("An earlier attempt got no response, and the retry was rejected: " + refusal.detail());
             }
-            String why = order.undone() + ": " + refusal.detail();
+            String why = operation.failurePrefix() + ": " + refusal.detail();
             return isStale ? new StaleRosterException(why) : new NotDoneException(why);
         }
-        mayHaveBegun |= wasSent && refusal.code() == Refusal.Code.NO_LEADER && !order.isRefusalSure();
+        mayHaveBegun |= wasSent && refusal.code() == Refusal.Code.NO_LEADER && !operation.rejectionMeansNotStarted();
         return null;
     }
 
@@ -78,7 +78,7 @@ public final class AdminRetryState {
         boolean isAsked = isAwaiting;
         isAwaiting = false;
         mayHaveBegun |= isAsked;
-        return isAsked && !order.isRepeatable() ? unknown(why) : null;
+        return isAsked && !operation.isRepeatable() ? unknown(why) : null;
     }
 
     /**
@@ -88,14 +88,14 @@ public final class AdminRetryState {
      * @param more further details starting with a space, or an empty string
      */
     public RaftException outOfTime(String limit, String more) {
-        Refusal last = trouble;
-        String said = (last == null ? "" : " Last response: " + last.detail()) + more;
+        Refusal last = lastRejection;
+        String details = (last == null ? "" : " Last response: " + last.detail()) + more;
         if (isAwaiting || mayHaveBegun) {
-            return unknown("The outcome was not reported within " + limit + "." + said);
+            return unknown("The outcome was not reported within " + limit + "." + details);
         }
         return last != null && last.code() == Refusal.Code.BUSY
-                ? new NotDoneException(order.undone() + " within " + limit + "." + said)
-                : new NoLeaderException(order.undone() + ": no leader was reached within " + limit + "." + said);
+                ? new NotDoneException(operation.failurePrefix() + " within " + limit + "." + details)
+                : new NoLeaderException(operation.failurePrefix() + ": no leader was reached within " + limit + "." + details);
     }
 
     /**
@@ -107,15 +107,15 @@ public final class AdminRetryState {
         Throwable why = cause == null ? new ClosedException(who + " is closed.") : cause;
         return isAwaiting || mayHaveBegun
                 ? new OutcomeUnknownException(
-                        order.undone() + " as far as is known. " + who
+                        operation.failurePrefix() + " as far as is known. " + who
                                 + " stopped before a response arrived."
                                         + " The operation may have taken effect or still may.",
                         why)
-                : new ClosedException(order.undone() + ", and will not be. " + who + " is closed.", why);
+                : new ClosedException(operation.failurePrefix() + ", and will not be. " + who + " is closed.", why);
     }
 
     private OutcomeUnknownException unknown(String why) {
-        return new OutcomeUnknownException(order.undone() + " as far as is known. " + why
+        return new OutcomeUnknownException(operation.failurePrefix() + " as far as is known. " + why
                 + " The operation may have taken effect or still may."
                         + " Check the current members and leader before retrying.");
     }

@@ -63,7 +63,7 @@ public final class BackupReader implements AutoCloseable {
             }
             cluster = new ClusterId(in.readLong(), in.readLong());
         } catch (EOFException e) {
-            throw cutOff(e);
+            throw truncated(e);
         }
     }
 
@@ -110,7 +110,7 @@ public final class BackupReader implements AutoCloseable {
                 return null;
             }
             if (length < LogEntry.HEADER_BYTES || length > LogEntry.HEADER_BYTES + LogEntry.MAX_PAYLOAD_BYTES) {
-                throw damaged("the entry after " + lastIndex + " has an invalid length of " + length + " bytes");
+                throw corrupt("the entry after " + lastIndex + " has an invalid length of " + length + " bytes");
             }
             byte[] rest = in.readNBytes(length - Integer.BYTES); // allocates as data arrives, not by claimed length
             if (rest.length < length - Integer.BYTES) {
@@ -119,17 +119,17 @@ public final class BackupReader implements AutoCloseable {
             byte[] record = ByteBuffer.allocate(length).putInt(length).put(rest).array();
             return follow(LogEntry.decode(BackupFormat.GROUP, record, 0, length));
         } catch (EOFException e) {
-            throw cutOff(e);
+            throw truncated(e);
         } catch (UnknownEntryException e) {
             throw tooNew(lastIndex + 1, e);
         } catch (InvalidEntryException e) {
-            throw damaged("the entry after " + lastIndex + " is invalid: " + e.getMessage());
+            throw corrupt("the entry after " + lastIndex + " is invalid: " + e.getMessage());
         }
     }
 
     private LogEntry follow(LogEntry entry) throws BackupException {
         if (entry.index() != lastIndex + 1 || entry.term() < lastTerm || entry.timeMs() < lastTimeMs) {
-            throw damaged("entry " + entry.index() + " of term " + entry.term() + " follows " + lastIndex + " of term "
+            throw corrupt("entry " + entry.index() + " of term " + entry.term() + " follows " + lastIndex + " of term "
                     + lastTerm);
         }
         lastIndex = entry.index();
@@ -162,24 +162,24 @@ public final class BackupReader implements AutoCloseable {
         long term = in.readLong();
         int computed = (int) checked.getChecksum().getValue();
         if (in.readInt() != computed || index != lastIndex || term != lastTerm) {
-            throw damaged("its trailer does not match its content");
+            throw corrupt("its trailer does not match its content");
         }
         if (in.read() >= 0) {
-            throw damaged("there is extra data after its trailer");
+            throw corrupt("there is extra data after its trailer");
         }
         if (lastIndex == 0) {
             throw new BackupException(name + " has no entries.");
         }
     }
 
-    private BackupException cutOff(EOFException cause) {
+    private BackupException truncated(EOFException cause) {
         return new BackupException(
                 name + " is truncated after entry " + lastIndex
                         + ": it was not written or copied completely.",
                 cause);
     }
 
-    private BackupException damaged(String how) {
+    private BackupException corrupt(String how) {
         return new BackupException(name + " is corrupt: " + how + ".");
     }
 

@@ -50,16 +50,16 @@ final class ClientEngine implements FailoverConnection.Owner {
     private final Transport transport;
     private final RandomGenerator random;
     private final KnownAddresses addresses;
-    private final PendingLimiter room;
+    private final PendingLimiter limiter;
 
     // Accessed only on the loop.
     private final FailoverConnection link;
     private final AppendCompleter outcomes;
     private final ClientAppender appends;
-    private final StatusRequests questions;
+    private final StatusRequests statusRequests;
     private final MachineQueries queries;
-    private final AdminRequests orders;
-    private final Collection<LeaveRequest> leavings = new ArrayList<>();
+    private final AdminRequests adminRequests;
+    private final Collection<LeaveRequest> leaveRequests = new ArrayList<>();
     private @Nullable CompletableFuture<FailoverConnection.Peer> connecting;
     private long lastRequestId = FailoverConnection.PING;
 
@@ -83,31 +83,31 @@ final class ClientEngine implements FailoverConnection.Owner {
             RandomGenerator random,
             Executor callbacks,
             KnownAddresses addresses,
-            PendingLimiter room,
+            PendingLimiter limiter,
             long sessionTtlMs) {
         this.loop = loop;
         this.transport = transport;
         this.random = random;
         this.addresses = addresses;
-        this.room = room;
+        this.limiter = limiter;
         this.link = new FailoverConnection(loop, transport, random, addresses, this);
-        this.outcomes = new AppendCompleter(room, callbacks);
+        this.outcomes = new AppendCompleter(limiter, callbacks);
         this.appends = new ClientAppender(loop, link, random, this::nextRequestId, outcomes, sessionTtlMs);
-        this.questions = new StatusRequests(loop, link, this::nextRequestId, addresses);
+        this.statusRequests = new StatusRequests(loop, link, this::nextRequestId, addresses);
         this.queries = new MachineQueries(loop, link, this::nextRequestId, addresses);
-        this.orders = new AdminRequests(loop, link, this::nextRequestId, addresses);
+        this.adminRequests = new AdminRequests(loop, link, this::nextRequestId, addresses);
     }
 
     /**
      * Connects to the first member that responds. This class completes its futures on the loop, so dependent actions
      * must not block.
      */
-    CompletableFuture<FailoverConnection.Peer> connect(long limitNanos) {
+    CompletableFuture<FailoverConnection.Peer> connect(long timeoutNanos) {
         return call(connected -> {
             connecting = connected;
             ClientLoop.Timer limit = loop.schedule(
-                    limitNanos,
-                    () -> endConnecting("No member responded within " + TimeUnit.NANOSECONDS.toMillis(limitNanos)
+                    timeoutNanos,
+                    () -> endConnecting("No member responded within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
                             + " ms at " + addresses.given() + "."));
             afterwards(connected, limit::cancel);
             link.need();
@@ -130,22 +130,22 @@ final class ClientEngine implements FailoverConnection.Owner {
     boolean withdraw(ClientAppend append) {
         boolean isWithdrawn = append.withdraw();
         if (isWithdrawn) {
-            room.giveBack(append.payload().length);
+            limiter.giveBack(append.payload().length);
             loop.execute(() -> appends.forget(append));
         }
         return isWithdrawn;
     }
 
-    CompletableFuture<Packet.StatusReply> status(long limitNanos) {
+    CompletableFuture<Packet.StatusReply> status(long timeoutNanos) {
         return call(answer -> {
-            questions.askStatus(limitNanos, new StatusRequests.Asker() {
+            statusRequests.requestStatus(timeoutNanos, new StatusRequests.Callback() {
                 @Override
-                public void told(Packet.StatusReply status) {
+                public void onResponse(Packet.StatusReply status) {
                     answer.complete(status);
                 }
 
                 @Override
-                public void notTold(RaftException why) {
+                public void onError(RaftException why) {
                     answer.completeExceptionally(why);
                 }
             });
@@ -153,9 +153,9 @@ final class ClientEngine implements FailoverConnection.Owner {
         });
     }
 
-    CompletableFuture<Long> readIndex(long limitNanos) {
+    CompletableFuture<Long> readIndex(long timeoutNanos) {
         return call(answer -> {
-            questions.askReadIndex(limitNanos, answer::complete, answer::completeExceptionally);
+            statusRequests.requestReadIndex(timeoutNanos, answer::complete, answer::completeExceptionally);
             link.need();
         });
     }
@@ -163,11 +163,11 @@ final class ClientEngine implements FailoverConnection.Owner {
     /**
      * Queries a state machine and returns the encoded result.
      *
-     * @param limitNanos the timeout, or {@link Long#MAX_VALUE} for none
+     * @param timeoutNanos the timeout, or {@link Long#MAX_VALUE} for none
      */
-    CompletableFuture<byte[]> query(MachineType<?, ?> machine, byte[] query, Consistency consistency, long limitNanos) {
+    CompletableFuture<byte[]> query(MachineType<?, ?> machine, byte[] query, Consistency consistency, long timeoutNanos) {
         return call(answer -> {
-            queries.ask(machine, query, consistency, limitNanos, answer);
+            queries.ask(machine, query, consistency, timeoutNanos, answer);
             link.need();
         });
     }
@@ -196,17 +196,17 @@ final class ClientEngine implements FailoverConnection.Owner {
                 left.completeExceptionally(new NotDoneException("The client has never been connected."));
                 return;
             }
-            LeaveRequest leaving = new LeaveRequest(loop, transport, random, addresses, questions, link, peer, left);
-            leavings.add(leaving);
-            afterwards(left, () -> leavings.remove(leaving));
-            leaving.begin();
+            LeaveRequest request = new LeaveRequest(loop, transport, random, addresses, statusRequests, link, peer, left);
+            leaveRequests.add(request);
+            afterwards(left, () -> leaveRequests.remove(request));
+            request.begin();
         });
     }
 
     /** Runs an admin operation. */
-    CompletableFuture<@Nullable Void> order(AdminOperation order) {
+    CompletableFuture<@Nullable Void> runAdmin(AdminOperation operation) {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> done) -> {
-            orders.give(order, done);
+            adminRequests.submit(operation, done);
             link.need();
         });
     }
@@ -229,9 +229,9 @@ final class ClientEngine implements FailoverConnection.Owner {
     public boolean needsLink() {
         return connecting != null
                 || appends.needsLink()
-                || !questions.isIdle()
+                || !statusRequests.isIdle()
                 || !queries.isIdle()
-                || !orders.isIdle();
+                || !adminRequests.isIdle();
     }
 
     @Override
@@ -241,9 +241,9 @@ final class ClientEngine implements FailoverConnection.Owner {
             connecting = null;
             waiting.complete(link.peer());
         }
-        questions.linkUp();
+        statusRequests.linkUp();
         queries.linkUp();
-        orders.linkUp();
+        adminRequests.linkUp();
         appends.linkUp();
     }
 
@@ -256,7 +256,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public void down() {
-        orders.linkDown();
+        adminRequests.linkDown();
         appends.linkDown();
     }
 
@@ -273,17 +273,17 @@ final class ClientEngine implements FailoverConnection.Owner {
         } else if (packet instanceof Packet.SessionOpened opened) {
             appends.received(opened);
         } else if (packet instanceof Packet.StatusReply status) {
-            questions.received(status);
+            statusRequests.received(status);
         } else if (packet instanceof Packet.ReadIndexReply index) {
-            questions.received(index);
+            statusRequests.received(index);
         } else if (packet instanceof Packet.Reconfigured reconfigured) {
-            orders.received(reconfigured);
+            adminRequests.received(reconfigured);
         } else if (packet instanceof Packet.Transferred transferred) {
-            orders.received(transferred);
+            adminRequests.received(transferred);
         } else if (packet instanceof Packet.Refused refused) {
-            questions.received(refused);
+            statusRequests.received(refused);
             queries.received(refused);
-            orders.received(refused);
+            adminRequests.received(refused);
             appends.received(refused);
         }
         outcomes.flush();
@@ -307,7 +307,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
             connecting = null;
-            waiting.completeExceptionally(new NoLeaderException(why + addresses.troubles()));
+            waiting.completeExceptionally(new NoLeaderException(why + addresses.errors()));
         }
     }
 
@@ -323,15 +323,15 @@ final class ClientEngine implements FailoverConnection.Owner {
             refuseInbox(why);
             appends.close("The client was closed.");
             outcomes.flush();
-            List.copyOf(leavings).forEach(leaving -> leaving.fail("The client was closed."));
-            orders.close(cause);
-            questions.close(() -> why);
+            List.copyOf(leaveRequests).forEach(request -> request.fail("The client was closed."));
+            adminRequests.close(cause);
+            statusRequests.close(() -> why);
             queries.close(why);
             tails.forEach(tail -> tail.end("the client was closed."));
             link.close();
         } finally {
             calls.values().forEach(call -> call.completeExceptionally(why));
-            room.close();
+            limiter.close();
             loop.close();
         }
     }
@@ -340,7 +340,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     private void refuseInbox(ClosedException why) {
         for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
             if (append.withdraw()) {
-                room.giveBack(append.payload().length);
+                limiter.giveBack(append.payload().length);
                 append.fail(why);
             }
         }

@@ -54,19 +54,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemoteClient implements PandoClient {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteClient.class);
-    private static final AtomicInteger MADE = new AtomicInteger();
+    private static final AtomicInteger CLIENT_COUNT = new AtomicInteger();
 
     private static final int MAX_PENDING = 1024;
     private static final long MAX_PENDING_BYTES = 16 << 20;
-    private static final long APPEND_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long STATUS_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long END_LIMIT_MS = 5_000;
+    private static final long APPEND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long STATUS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long SHUTDOWN_TIMEOUT_MS = 5_000;
 
     private final Transport transport;
     private final KnownAddresses addresses;
     private final LoopThread loop;
     private final CallbackThread callbacks;
-    private final PendingLimiter room = new PendingLimiter(MAX_PENDING, MAX_PENDING_BYTES);
+    private final PendingLimiter limiter = new PendingLimiter(MAX_PENDING, MAX_PENDING_BYTES);
     private final ClientEngine engine;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -76,11 +76,11 @@ public final class RemoteClient implements PandoClient {
     private RemoteClient(KnownAddresses addresses, Transport transport, RandomGenerator random) {
         this.transport = transport;
         this.addresses = addresses;
-        String name = "pando-client-" + MADE.incrementAndGet();
-        this.loop = new LoopThread(name, this::broken);
+        String name = "pando-client-" + CLIENT_COUNT.incrementAndGet();
+        this.loop = new LoopThread(name, this::onLoopFailure);
         this.callbacks = new CallbackThread(name + "-callbacks");
         this.engine =
-                new ClientEngine(loop, transport, random, callbacks, addresses, room, ClientEngine.SESSION_TTL_MS);
+                new ClientEngine(loop, transport, random, callbacks, addresses, limiter, ClientEngine.SESSION_TTL_MS);
     }
 
     /**
@@ -121,7 +121,7 @@ public final class RemoteClient implements PandoClient {
     public CompletableFuture<Appended> appendAsync(byte[] payload) {
         ClientAppend append = ClientAppend.shared(payload);
         try {
-            enter(append, Long.MAX_VALUE);
+            acquireCapacity(append, Long.MAX_VALUE);
         } catch (RaftException refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -133,13 +133,13 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Appended append(byte[] payload) {
         ClientAppend append = ClientAppend.waitedFor(payload);
-        return submit(append, append.result(), APPEND_LIMIT_NANOS);
+        return submit(append, append.result(), APPEND_TIMEOUT_NANOS);
     }
 
     /** Submits an append and waits for its result. */
-    private <T> T submit(ClientAppend append, CompletableFuture<T> answer, long limitNanos) {
-        long deadline = System.nanoTime() + limitNanos;
-        enter(append, limitNanos);
+    private <T> T submit(ClientAppend append, CompletableFuture<T> answer, long timeoutNanos) {
+        long deadline = System.nanoTime() + timeoutNanos;
+        acquireCapacity(append, timeoutNanos);
         engine.submit(append);
         try {
             return answer.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -147,8 +147,8 @@ public final class RemoteClient implements PandoClient {
             throw unwrapped(e);
         } catch (TimeoutException e) {
             String why =
-                    "No response arrived within " + seconds(limitNanos) + "." + engine.whyHalted()
-                            + addresses.troubles();
+                    "No response arrived within " + seconds(timeoutNanos) + "." + engine.whyHalted()
+                            + addresses.errors();
             return giveUp(append, answer, why, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -167,9 +167,9 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Submits a command and waits for its encoded outcome. */
-    byte[] submit(int machine, byte[] command, long limitNanos) {
+    byte[] submit(int machine, byte[] command, long timeoutNanos) {
         ClientCommand pending = new ClientCommand(machine, command, true);
-        return submit(pending, pending.outcome(), limitNanos);
+        return submit(pending, pending.outcome(), timeoutNanos);
     }
 
     /**
@@ -184,7 +184,7 @@ public final class RemoteClient implements PandoClient {
         } catch (RaftException refused) {
             return CompletableFuture.failedFuture(refused);
         }
-        if (!room.tryTake(command.length)) {
+        if (!limiter.tryTake(command.length)) {
             return CompletableFuture.failedFuture(
                     isClosed.get()
                             ? closed()
@@ -201,7 +201,7 @@ public final class RemoteClient implements PandoClient {
     /** Queries a state machine and waits for the encoded result. */
     byte[] read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
         checkOpen();
-        CompletableFuture<byte[]> answer = engine.query(machine, query, consistency, APPEND_LIMIT_NANOS);
+        CompletableFuture<byte[]> answer = engine.query(machine, query, consistency, APPEND_TIMEOUT_NANOS);
         try {
             return await(answer, "the result of a read");
         } finally {
@@ -233,13 +233,13 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Status status() {
         checkOpen();
-        return StatusPackets.status(await(engine.status(STATUS_LIMIT_NANOS), "the member's status"));
+        return StatusPackets.status(await(engine.status(STATUS_TIMEOUT_NANOS), "the member's status"));
     }
 
     @Override
     public Backup backup(OutputStream out) throws IOException {
         ClusterId cluster = status().cluster();
-        long last = await(engine.readIndex(STATUS_LIMIT_NANOS), "the commit index");
+        long last = await(engine.readIndex(STATUS_TIMEOUT_NANOS), "the commit index");
         BackupWriter writer = new BackupWriter(out, cluster);
         try (Listener entries = tail(1, true)) {
             while (writer.lastIndex() < last) {
@@ -271,45 +271,45 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void remove(MemberId member) {
-        awaitOrder(removeAsync(member));
+        awaitAdminOperation(removeAsync(member));
     }
 
     @Override
     public CompletableFuture<Void> removeAsync(MemberId member) {
         Objects.requireNonNull(member);
-        return onCallbacks(engine.order(AdminOperation.removal(member)));
+        return onCallbacks(engine.runAdmin(AdminOperation.removal(member)));
     }
 
     @Override
     public void reconfigure(Reconfiguration wanted) {
-        awaitOrder(reconfigureAsync(wanted));
+        awaitAdminOperation(reconfigureAsync(wanted));
     }
 
     @Override
     public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
         Objects.requireNonNull(wanted);
-        return onCallbacks(engine.order(AdminOperation.reconfiguration(wanted)));
+        return onCallbacks(engine.runAdmin(AdminOperation.reconfiguration(wanted)));
     }
 
     @Override
     public void transferLeadership() {
-        awaitOrder(transferLeadershipAsync());
+        awaitAdminOperation(transferLeadershipAsync());
     }
 
     @Override
     public void transferLeadership(MemberId target) {
-        awaitOrder(transferLeadershipAsync(target));
+        awaitAdminOperation(transferLeadershipAsync(target));
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync() {
-        return onCallbacks(engine.order(AdminOperation.transfer(null)));
+        return onCallbacks(engine.runAdmin(AdminOperation.transfer(null)));
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
         Objects.requireNonNull(target);
-        return onCallbacks(engine.order(AdminOperation.transfer(target)));
+        return onCallbacks(engine.runAdmin(AdminOperation.transfer(target)));
     }
 
     /** Returns a copy of the future that completes on the callback thread, because the loop must never block. */
@@ -327,7 +327,7 @@ public final class RemoteClient implements PandoClient {
         return given;
     }
 
-    private static void awaitOrder(CompletableFuture<Void> answer) {
+    private static void awaitAdminOperation(CompletableFuture<Void> answer) {
         try {
             answer.get();
         } catch (ExecutionException e) {
@@ -346,36 +346,36 @@ public final class RemoteClient implements PandoClient {
         if (!isClosed.compareAndSet(false, true)) {
             return;
         }
-        room.close();
+        limiter.close();
         CompletableFuture<?> ended = engine.close(null);
         if (!loop.isCurrentThread()) {
             awaitQuietly(ended);
-            loop.awaitEnd(END_LIMIT_MS);
+            loop.awaitEnd(SHUTDOWN_TIMEOUT_MS);
         }
         callbacks.close();
         transport.close();
     }
 
     /** Acquires pending capacity for an append, waiting until some is available. */
-    private void enter(ClientAppend append, long limitNanos) {
+    private void acquireCapacity(ClientAppend append, long timeoutNanos) {
         checkOpen();
         checkSize(append);
         int size = append.payload().length;
         if (callbacks.isCurrentThread()) {
             // Pending appends complete on this thread, so waiting for capacity here would deadlock.
-            room.takeAnyway(size);
+            limiter.takeAnyway(size);
             return;
         }
         try {
-            if (!room.take(size, limitNanos)) {
-                room.giveBack(size);
+            if (!limiter.take(size, timeoutNanos)) {
+                limiter.giveBack(size);
                 throw closed();
             }
         } catch (TimeoutException e) {
             throw new NotDoneException(
-                    "The request was not sent: too many appends were pending for " + seconds(limitNanos) + "."
+                    "The request was not sent: too many appends were pending for " + seconds(timeoutNanos) + "."
                             + engine.whyHalted()
-                            + addresses.troubles(),
+                            + addresses.errors(),
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -422,7 +422,7 @@ public final class RemoteClient implements PandoClient {
     /** Waits for the engine to shut down, which is quick because the engine never blocks. */
     private static void awaitQuietly(CompletableFuture<?> ended) {
         try {
-            ended.get(END_LIMIT_MS, TimeUnit.MILLISECONDS);
+            ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -441,9 +441,9 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Stops the client after a loop task threw an exception, which indicates a bug in the client. */
-    private void broken(Throwable failure) {
+    private void onLoopFailure(Throwable failure) {
         LOG.error("The client is stopping because of an internal error.", failure);
-        room.close();
+        limiter.close();
         CompletableFuture<?> unused = engine.close(failure);
     }
 }

@@ -37,8 +37,8 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
         return submit(command, TimeUnit.NANOSECONDS.convert(timeout));
     }
 
-    private R submit(C command, long limitNanos) {
-        return result(type, client.submit(type.id(), type.commands().encode(command), limitNanos));
+    private R submit(C command, long timeoutNanos) {
+        return result(type, client.submit(type.id(), type.commands().encode(command), timeoutNanos));
     }
 
     @Override

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
  * the clock, so the simulator can run a whole client.
  */
 public final class ThreadlessClient {
-    private final PendingLimiter room = new PendingLimiter(Integer.MAX_VALUE, Long.MAX_VALUE);
+    private final PendingLimiter limiter = new PendingLimiter(Integer.MAX_VALUE, Long.MAX_VALUE);
     private final ClientEngine engine;
 
     /**
@@ -34,7 +34,7 @@ public final class ThreadlessClient {
     public ThreadlessClient(
             ClientLoop loop, Transport transport, RandomGenerator random, List<String> via, long sessionTtlMs) {
         this.engine =
-                new ClientEngine(loop, transport, random, Runnable::run, new KnownAddresses(via), room, sessionTtlMs);
+                new ClientEngine(loop, transport, random, Runnable::run, new KnownAddresses(via), limiter, sessionTtlMs);
     }
 
     /**
@@ -43,7 +43,7 @@ public final class ThreadlessClient {
      */
     public CompletableFuture<Appended> append(byte[] payload) {
         ClientAppend append = ClientAppend.shared(payload);
-        room.takeAnyway(payload.length);
+        limiter.takeAnyway(payload.length);
         engine.submit(append);
         return append.result();
     }
@@ -55,7 +55,7 @@ public final class ThreadlessClient {
     public <C, R> CompletableFuture<R> submit(MachineType<C, R> type, C command) {
         byte[] encoded = type.commands().encode(command);
         ClientCommand pending = new ClientCommand(type.id(), encoded, false);
-        room.takeAnyway(encoded.length);
+        limiter.takeAnyway(encoded.length);
         engine.submit(pending);
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
     }

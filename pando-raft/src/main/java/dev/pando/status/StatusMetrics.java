@@ -15,19 +15,19 @@ final class StatusMetrics {
 
     /** @param numbers a record whose components are all longs or records of the same kind */
     static Map<String, Long> of(Record numbers) {
-        Map<String, Long> figures = new LinkedHashMap<>();
-        collect("", numbers, figures);
-        return figures;
+        Map<String, Long> metrics = new LinkedHashMap<>();
+        collect("", numbers, metrics);
+        return metrics;
     }
 
-    private static void collect(String prefix, Record numbers, Map<String, Long> figures) {
+    private static void collect(String prefix, Record numbers, Map<String, Long> metrics) {
         for (RecordComponent component : numbers.getClass().getRecordComponents()) {
             String name = prefix + component.getName();
             Object value = read(component, numbers);
             if (value instanceof Record nested) {
-                collect(name + ".", nested, figures);
+                collect(name + ".", nested, metrics);
             } else {
-                figures.put(name, (Long) value);
+                metrics.put(name, (Long) value);
             }
         }
     }
@@ -41,11 +41,11 @@ final class StatusMetrics {
     }
 
     /** Builds a record of the given type from the flat map. */
-    static <T extends Record> T as(Class<T> type, Map<String, Long> figures) {
-        return type.cast(build("", type, figures));
+    static <T extends Record> T as(Class<T> type, Map<String, Long> metrics) {
+        return type.cast(build("", type, metrics));
     }
 
-    private static Object build(String prefix, Class<?> type, Map<String, Long> figures) {
+    private static Object build(String prefix, Class<?> type, Map<String, Long> metrics) {
         RecordComponent[] components = type.getRecordComponents();
         Class<?>[] types = new Class<?>[components.length];
         Object[] values = new Object[components.length];
@@ -53,8 +53,8 @@ final class StatusMetrics {
             String name = prefix + components[i].getName();
             types[i] = components[i].getType();
             values[i] = types[i].isRecord()
-                    ? build(name + ".", types[i], figures)
-                    : (Object) figures.getOrDefault(name, UNKNOWN);
+                    ? build(name + ".", types[i], metrics)
+                    : (Object) metrics.getOrDefault(name, UNKNOWN);
         }
         try {
             return type.getConstructor(types).newInstance(values);

@@ -45,9 +45,9 @@ class AdminRequestsTest {
 
     @Test
     void theMemberThatIsConnectedToIsAsked() {
-        done(client.order(AdminOperation.removal(world.c.id())));
-        done(client.order(AdminOperation.transfer(world.a.id())));
-        done(client.order(AdminOperation.transfer(null)));
+        done(client.runAdmin(AdminOperation.removal(world.c.id())));
+        done(client.runAdmin(AdminOperation.transfer(world.a.id())));
+        done(client.runAdmin(AdminOperation.transfer(null)));
 
         assertThat(world.cluster.members()).containsExactly(world.a, world.b);
         assertThat(world.b.heard(Packet.Reconfigure.class))
@@ -65,8 +65,8 @@ class AdminRequestsTest {
                 && refusals.incrementAndGet() % 4 != 0
                 && refuse(connection, packet, PASSING.get(refusals.get() % PASSING.size())));
 
-        done(client.order(AdminOperation.removal(world.c.id())));
-        done(client.order(AdminOperation.transfer(null)));
+        done(client.runAdmin(AdminOperation.removal(world.c.id())));
+        done(client.runAdmin(AdminOperation.transfer(null)));
 
         assertThat(refusals).hasValue(8);
     }
@@ -75,10 +75,10 @@ class AdminRequestsTest {
     void whatIsRefusedForGoodSaysWhy() {
         world.b.script((connection, packet) -> refuse(connection, packet, Code.INVALID));
 
-        assertThat(world.failure(client.order(AdminOperation.removal(world.c.id()))))
+        assertThat(world.failure(client.runAdmin(AdminOperation.removal(world.c.id()))))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessage("Member " + world.c.id().brief() + " was not removed: It is said to be INVALID.");
-        assertThat(world.failure(client.order(AdminOperation.transfer(null))))
+        assertThat(world.failure(client.runAdmin(AdminOperation.transfer(null))))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessage("Leadership was not transferred: It is said to be INVALID.");
     }
@@ -92,7 +92,7 @@ class AdminRequestsTest {
             return isOrder(packet);
         });
 
-        done(client.order(AdminOperation.removal(world.c.id())));
+        done(client.runAdmin(AdminOperation.removal(world.c.id())));
 
         assertThat(world.cluster.members()).doesNotContain(world.c);
         assertThat(world.b.heard(Packet.Reconfigure.class)).hasSize(1);
@@ -107,7 +107,7 @@ class AdminRequestsTest {
             return isOrder(packet);
         });
 
-        done(client.order(AdminOperation.transfer(world.a.id())));
+        done(client.runAdmin(AdminOperation.transfer(world.a.id())));
     }
 
     @Test
@@ -119,7 +119,7 @@ class AdminRequestsTest {
             return isOrder(packet);
         });
 
-        assertThat(world.failure(client.order(AdminOperation.transfer(null))))
+        assertThat(world.failure(client.runAdmin(AdminOperation.transfer(null))))
                 .isInstanceOf(OutcomeUnknownException.class);
         assertThat(world.a.heard(Packet.Transfer.class)).isEmpty();
         assertThat(world.c.heard(Packet.Transfer.class)).isEmpty();
@@ -131,9 +131,9 @@ class AdminRequestsTest {
                 && world.b.heard(Packet.Transfer.class).size() < 3
                 && connection.send(0, new Packet.Transferred(transfer.requestId(), 5, null)));
 
-        assertThat(world.failure(client.order(AdminOperation.transfer(null))))
+        assertThat(world.failure(client.runAdmin(AdminOperation.transfer(null))))
                 .isInstanceOf(OutcomeUnknownException.class);
-        done(client.order(AdminOperation.transfer(world.a.id())));
+        done(client.runAdmin(AdminOperation.transfer(world.a.id())));
     }
 
     @Test
@@ -141,11 +141,11 @@ class AdminRequestsTest {
         world.b.script((connection, packet) -> refuse(connection, packet, Code.NO_LEADER));
         long before = world.scheduler.nowNanos();
 
-        assertThat(world.failure(client.order(AdminOperation.transfer(null))))
+        assertThat(world.failure(client.runAdmin(AdminOperation.transfer(null))))
                 .isInstanceOf(NoLeaderException.class)
                 .hasMessageContaining("It is said to be NO_LEADER.");
         assertThat(world.scheduler.nowNanos() - before).isBetween(seconds(29), seconds(31));
-        assertThat(world.failure(client.order(AdminOperation.removal(world.c.id()))))
+        assertThat(world.failure(client.runAdmin(AdminOperation.removal(world.c.id()))))
                 .isInstanceOf(OutcomeUnknownException.class);
     }
 
@@ -153,7 +153,7 @@ class AdminRequestsTest {
     void whatIsNotAnsweredWithinTheTimeIsUnknown() {
         world.b.script((connection, packet) -> isOrder(packet));
 
-        assertThat(world.failure(client.order(AdminOperation.transfer(world.a.id()))))
+        assertThat(world.failure(client.runAdmin(AdminOperation.transfer(world.a.id()))))
                 .isInstanceOf(OutcomeUnknownException.class);
     }
 
@@ -164,21 +164,21 @@ class AdminRequestsTest {
         world.crash(world.c);
         world.pass(seconds(1));
 
-        assertThat(world.failure(client.order(AdminOperation.removal(world.c.id()))))
+        assertThat(world.failure(client.runAdmin(AdminOperation.removal(world.c.id()))))
                 .isInstanceOf(NoLeaderException.class);
-        assertThat(world.failure(client.order(AdminOperation.transfer(null)))).isInstanceOf(NoLeaderException.class);
+        assertThat(world.failure(client.runAdmin(AdminOperation.transfer(null)))).isInstanceOf(NoLeaderException.class);
     }
 
     @Test
     void closingTheClientEndsTheWaiting() {
         world.b.script((connection, packet) -> isOrder(packet));
-        CompletableFuture<?> removal = client.order(AdminOperation.removal(world.c.id()));
+        CompletableFuture<?> removal = client.runAdmin(AdminOperation.removal(world.c.id()));
         world.pass(seconds(1));
 
         world.await(client.close(null).thenApply(nothing -> "closed"));
 
         assertThat(world.failure(removal)).isInstanceOf(OutcomeUnknownException.class);
-        assertThat(world.failure(client.order(AdminOperation.removal(world.c.id()))))
+        assertThat(world.failure(client.runAdmin(AdminOperation.removal(world.c.id()))))
                 .isInstanceOf(ClosedException.class);
     }
 }

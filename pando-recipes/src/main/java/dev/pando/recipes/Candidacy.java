@@ -126,23 +126,23 @@ public final class Candidacy implements AutoCloseable {
             return;
         }
         if (isInDoubt) {
-            look();
+            probe();
             return;
         }
         long begin = timer.nanoTime();
         isAttempting = true;
-        asked(() -> locks.tryLockAsync(election, candidate, leaseMs))
-                .whenComplete((attempt, failure) -> timer.after(0, () -> tried(begin, attempt, failure)));
+        send(() -> locks.tryLockAsync(election, candidate, leaseMs))
+                .whenComplete((attempt, failure) -> timer.after(0, () -> onAttempted(begin, attempt, failure)));
     }
 
     /** Probes the cluster with a read, which has no side effects, until one completes in time. */
-    private void look() {
+    private void probe() {
         long begin = timer.nanoTime();
-        asked(() -> locks.holderAsync(election, Consistency.LINEARIZABLE))
-                .whenComplete((holder, failure) -> timer.after(0, () -> looked(begin, failure)));
+        send(() -> locks.holderAsync(election, Consistency.LINEARIZABLE))
+                .whenComplete((holder, failure) -> timer.after(0, () -> onProbed(begin, failure)));
     }
 
-    private void looked(long begin, @Nullable Throwable failure) {
+    private void onProbed(long begin, @Nullable Throwable failure) {
         if (hasEndedWith(failure)) {
             return;
         }
@@ -176,15 +176,15 @@ public final class Candidacy implements AutoCloseable {
     }
 
     /** Sends a request, turning an immediate exception (from a stopped member) into a failed future. */
-    private static <T> CompletableFuture<T> asked(Supplier<CompletableFuture<T>> question) {
+    private static <T> CompletableFuture<T> send(Supplier<CompletableFuture<T>> request) {
         try {
-            return question.get();
+            return request.get();
         } catch (RaftException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private void tried(long begin, @Nullable LockAttempt attempt, @Nullable Throwable failure) {
+    private void onAttempted(long begin, @Nullable LockAttempt attempt, @Nullable Throwable failure) {
         isAttempting = false;
         if (isClosed) {
             giveBack(attempt);
@@ -202,7 +202,7 @@ public final class Candidacy implements AutoCloseable {
                 lead = won;
                 timer.after(won.untilNanos - timer.nanoTime(), () -> endIfOver(won.token));
                 timer.after(leaseNanos / 3, () -> renew(won.token));
-                tell(() -> listener.elected(won.token), () -> {});
+                notifyListener(() -> listener.elected(won.token), () -> {});
                 return;
             }
             isInDoubt = true; // the response arrived too late
@@ -225,7 +225,7 @@ public final class Candidacy implements AutoCloseable {
             return;
         }
         long begin = timer.nanoTime();
-        asked(() -> locks.renewAsync(election, token, leaseMs))
+        send(() -> locks.renewAsync(election, token, leaseMs))
                 .whenComplete((held, failure) -> timer.after(0, () -> renewed(token, begin, held, failure)));
     }
 
@@ -277,12 +277,12 @@ public final class Candidacy implements AutoCloseable {
         Lead last = lead;
         if (last != null) {
             lead = null;
-            tell(listener::deposed, () -> unlock(last.token));
+            notifyListener(listener::deposed, () -> unlock(last.token));
         }
     }
 
     private void unlock(long token) {
-        asked(() -> locks.unlockAsync(election, token));
+        send(() -> locks.unlockAsync(election, token));
     }
 
     /**
@@ -291,7 +291,7 @@ public final class Candidacy implements AutoCloseable {
      *
      * @param then runs once, after the listener was notified or the executor rejected the task
      */
-    private void tell(Runnable news, Runnable then) {
+    private void notifyListener(Runnable notification, Runnable then) {
         AtomicBoolean isToBeDone = new AtomicBoolean(true);
         Runnable once = () -> {
             if (isToBeDone.getAndSet(false)) {
@@ -301,7 +301,7 @@ public final class Candidacy implements AutoCloseable {
         try {
             executor.execute(() -> {
                 try {
-                    news.run();
+                    notification.run();
                 } finally {
                     once.run();
                 }

@@ -21,9 +21,9 @@ import java.util.concurrent.Executor;
  * replicated time.
  */
 public final class ReplicatedMap {
-    private static final long FOR_GOOD = 0;
+    private static final long NO_EXPIRY = 0;
 
-    private static final MapWatch NOBODY = new MapWatch() {
+    private static final MapWatch NO_WATCH = new MapWatch() {
         @Override
         public void changed(String key, Optional<MapValue> value) {}
 
@@ -47,7 +47,7 @@ public final class ReplicatedMap {
      * @param name the state machine name, which must be unique in the cluster and must never change
      */
     public static RaftOptions register(RaftOptions options, String name) {
-        return options.machine(type(name), () -> new MapMachine(NOBODY));
+        return options.machine(type(name), () -> new MapMachine(NO_WATCH));
     }
 
     /**
@@ -58,8 +58,8 @@ public final class ReplicatedMap {
      *     thread, blocks all of the member's state machines, and halts them if the watch throws
      */
     public static RaftOptions register(RaftOptions options, String name, MapWatch watch, Executor executor) {
-        MapWatch told = new WatchOnExecutor(watch, executor);
-        return options.machine(type(name), () -> new MapMachine(told));
+        MapWatch dispatched = new WatchOnExecutor(watch, executor);
+        return options.machine(type(name), () -> new MapMachine(dispatched));
     }
 
     /**
@@ -86,7 +86,7 @@ public final class ReplicatedMap {
 
     /** Sets a key with no expiry, and returns its new version. */
     public long put(String key, byte[] value) {
-        return machine.submit(put(key, value, MapCommand.ANY, FOR_GOOD)).number();
+        return machine.submit(put(key, value, MapCommand.ANY, NO_EXPIRY)).number();
     }
 
     /** Sets a key with a time to live, and returns its new version. */
@@ -97,7 +97,7 @@ public final class ReplicatedMap {
 
     /** Asynchronous form of {@link #put(String, byte[])}. */
     public CompletableFuture<Long> putAsync(String key, byte[] value) {
-        return machine.submitAsync(put(key, value, MapCommand.ANY, FOR_GOOD)).thenApply(MapCommand.Result::number);
+        return machine.submitAsync(put(key, value, MapCommand.ANY, NO_EXPIRY)).thenApply(MapCommand.Result::number);
     }
 
     /** Asynchronous form of {@link #put(String, byte[], long)}. */
@@ -133,7 +133,7 @@ public final class ReplicatedMap {
      * @param version the expected {@link MapValue#version}, or 0 if the key must be absent
      */
     public MapUpdate compareAndSet(String key, long version, byte[] value) {
-        return update(machine.submit(put(key, value, expected(version), FOR_GOOD)));
+        return update(machine.submit(put(key, value, expected(version), NO_EXPIRY)));
     }
 
     /** Like {@link #compareAndSet(String, long, byte[])}, with a time to live. */
@@ -143,7 +143,7 @@ public final class ReplicatedMap {
 
     /** Asynchronous form of {@link #compareAndSet(String, long, byte[])}. */
     public CompletableFuture<MapUpdate> compareAndSetAsync(String key, long version, byte[] value) {
-        return machine.submitAsync(put(key, value, expected(version), FOR_GOOD)).thenApply(ReplicatedMap::update);
+        return machine.submitAsync(put(key, value, expected(version), NO_EXPIRY)).thenApply(ReplicatedMap::update);
     }
 
     /** Asynchronous form of {@link #compareAndSet(String, long, byte[], long)}. */

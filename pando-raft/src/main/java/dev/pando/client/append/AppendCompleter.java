@@ -11,12 +11,12 @@ import java.util.concurrent.Executor;
  * the executor, never on the loop, so an action that blocks on the client delays only other such actions.
  */
 public final class AppendCompleter {
-    private final PendingLimiter room;
+    private final PendingLimiter limiter;
     private final Executor callbacks;
     private List<Runnable> batch = new ArrayList<>();
 
-    public AppendCompleter(PendingLimiter room, Executor callbacks) {
-        this.room = room;
+    public AppendCompleter(PendingLimiter limiter, Executor callbacks) {
+        this.limiter = limiter;
         this.callbacks = callbacks;
     }
 
@@ -51,7 +51,7 @@ public final class AppendCompleter {
 
     /** Releases capacity before completing the future, because a dependent action may append again. */
     private void complete(ClientAppend append, Runnable completion) {
-        room.giveBack(append.payload().length);
+        limiter.giveBack(append.payload().length);
         completion.run();
     }
 }

@@ -31,16 +31,16 @@ public final class ClientAppender {
     private static final int MAX_PACKET_BYTES = 256 << 10;
 
     /** The limit on packets in flight. Further payloads wait and so form batches without a timer. */
-    private static final int MAX_PACKETS_UNDER_WAY = 16;
+    private static final int MAX_PACKETS_IN_FLIGHT = 16;
 
-    private static final long CROWDED_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long FIRST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long LONGEST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
-    private static final long USELESS_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long HALTED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long QUEUE_FULL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long INITIAL_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
+    private static final long FAILOVER_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Members cache this many bytes of results per session, so the results in flight should not exceed it. */
-    private static final int RESULT_BYTES_UNDER_WAY = 1 << 20;
+    private static final int MAX_RESULT_BYTES_IN_FLIGHT = 1 << 20;
 
     /** The overhead that members count for each cached result. */
     private static final int RESULT_OVERHEAD_BYTES = 128;
@@ -72,12 +72,12 @@ public final class ClientAppender {
     private long openRequest;
 
     /** Set while sending is paused after a rejection or a failed send. */
-    private ClientLoop.@Nullable Timer pause;
+    private ClientLoop.@Nullable Timer backoffTimer;
 
     /** Runs while a response is due. When it fires, unacknowledged appends are retried. */
-    private ClientLoop.@Nullable Timer patience;
+    private ClientLoop.@Nullable Timer responseTimer;
 
-    private long patienceNanos = FIRST_PATIENCE_NANOS;
+    private long responseTimeoutNanos = INITIAL_RESPONSE_TIMEOUT_NANOS;
 
     /** Set after a failure: only one packet may be in flight until it is acknowledged. */
     private boolean isProbing;
@@ -91,7 +91,7 @@ public final class ClientAppender {
     /** Why the last member used does not apply commands; empty if no halt is known. */
     private volatile String halted = "";
 
-    private final SessionKeepAlive renewal;
+    private final SessionKeepAlive keepAlive;
 
     /**
      * @param requestIds supplies request ids that are unique on the connection
@@ -111,7 +111,7 @@ public final class ClientAppender {
         this.outcomes = outcomes;
         this.backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(100), random);
         this.ttlMs = ttlMs;
-        this.renewal = new SessionKeepAlive(loop, ttlMs, new SessionKeepAlive.Session() {
+        this.keepAlive = new SessionKeepAlive(loop, ttlMs, new SessionKeepAlive.Session() {
             @Override
             public void renew(boolean isRepeated) {
                 renewSession(isRepeated);
@@ -131,7 +131,7 @@ public final class ClientAppender {
 
     /** Returns whether there is something to send or a response is due. */
     public boolean needsLink() {
-        return !isIdle() || renewal.isDue();
+        return !isIdle() || keepAlive.isDue();
     }
 
     /** Queues an append behind all earlier ones. {@link #proceed} sends it. */
@@ -149,7 +149,7 @@ public final class ClientAppender {
 
     /** Called when a member is connected. Sends or resends everything that the member may not have. */
     public void linkUp() {
-        if (renewal.isDue()) {
+        if (keepAlive.isDue()) {
             renewSession(false);
         }
         progressNanos = loop.nanoTime();
@@ -163,18 +163,18 @@ public final class ClientAppender {
 
     /** Sends as much as the current limits allow. */
     public void proceed() {
-        if (isIdle() || pause != null || !link.isUp()) {
+        if (isIdle() || backoffTimer != null || !link.isUp()) {
             return;
         }
         if (!isOpen) {
-            if (patience == null) {
+            if (responseTimer == null) {
                 openSession();
             }
             return;
         }
         while (maySendPacket()) {
             if (!sendPacket()) {
-                pauseFor(CROWDED_RETRY_NANOS);
+                backOffFor(QUEUE_FULL_RETRY_NANOS);
                 return;
             }
         }
@@ -184,7 +184,7 @@ public final class ClientAppender {
         if (opened.session() == session && !isOpen) {
             isOpen = true;
             openedIndex = opened.index();
-            renewal.begin();
+            keepAlive.begin();
             madeProgress();
             proceed();
         }
@@ -200,7 +200,7 @@ public final class ClientAppender {
             stopTimers();
             failWaiting(append -> new NotDoneException("Could not open a client session: " + refusal.detail()));
         } else {
-            tryAgainLater(refusal);
+            retryLater(refusal);
         }
     }
 
@@ -208,20 +208,20 @@ public final class ClientAppender {
         if (run.session() != session) {
             return;
         }
-        renewal.heard();
+        keepAlive.recordActivity();
         long from = Math.max(run.firstSequence(), window.first());
         long to = Math.min(run.firstSequence() + run.count(), window.end());
-        boolean isNews = false;
+        boolean hasProgress = false;
         for (long sequence = from; sequence < to; sequence++) {
             ClientAppend append = window.get(sequence);
             if (append != null && append.machine() == 0) {
                 window.take(sequence);
                 outcomes.succeed(append, new Appended(run.firstIndex() + sequence - run.firstSequence(), run.term()));
-                isNews = true;
+                hasProgress = true;
             }
         }
-        if (isNews) {
-            wereTaken();
+        if (hasProgress) {
+            onAcknowledged();
         }
     }
 
@@ -229,20 +229,20 @@ public final class ClientAppender {
         if (results.session() != session) {
             return;
         }
-        renewal.heard();
-        boolean isNews = false;
+        keepAlive.recordActivity();
+        boolean hasProgress = false;
         long sequence = results.firstSequence();
         for (byte[] outcome : results.outcomes()) {
-            isNews |= carriedOut(sequence, outcome);
+            hasProgress |= completeCommand(sequence, outcome);
             sequence++;
         }
-        if (isNews) {
+        if (hasProgress) {
             halted = "";
-            wereTaken();
+            onAcknowledged();
         }
     }
 
-    private boolean carriedOut(long sequence, byte[] outcome) {
+    private boolean completeCommand(long sequence, byte[] outcome) {
         if (sequence < window.first()
                 || sequence >= window.end()
                 || !(window.get(sequence) instanceof ClientCommand command)) {
@@ -258,7 +258,7 @@ public final class ClientAppender {
         return true;
     }
 
-    private void wereTaken() {
+    private void onAcknowledged() {
         window.advance();
         madeProgress();
         proceed();
@@ -277,10 +277,10 @@ public final class ClientAppender {
             return;
         }
         switch (refusal.code()) {
-            case NO_SESSION -> giveUpSession("The cluster no longer has this client's session: " + refusal.detail());
-            case INVALID -> giveUpSession("The cluster rejected the append: " + refusal.detail());
-            case HALTED -> goElsewhereLater(refusal.detail());
-            default -> tryAgainLater(refusal);
+            case NO_SESSION -> abandonSession("The cluster no longer has this client's session: " + refusal.detail());
+            case INVALID -> abandonSession("The cluster rejected the append: " + refusal.detail());
+            case HALTED -> failOverAfterHalt(refusal.detail());
+            default -> retryLater(refusal);
         }
     }
 
@@ -290,16 +290,16 @@ public final class ClientAppender {
     }
 
     /** Fails over because this member's state machines have halted. Backs off first, since all may have halted. */
-    private void goElsewhereLater(String why) {
+    private void failOverAfterHalt(String why) {
         halted = " " + why;
-        if (pause == null) {
-            stopPatience();
-            pause = loop.schedule(HALTED_PAUSE_NANOS, () -> {
-                pause = null;
+        if (backoffTimer == null) {
+            stopResponseTimer();
+            backoffTimer = loop.schedule(HALTED_BACKOFF_NANOS, () -> {
+                backoffTimer = null;
                 if (window.isEmpty()) {
                     proceed(); // sends appends that were queued during the back-off
                 } else {
-                    link.moveOn(why);
+                    link.failOver(why);
                 }
             });
         }
@@ -308,7 +308,7 @@ public final class ClientAppender {
     /** Fails all pending appends. */
     public void close(String why) {
         stopTimers();
-        renewal.end();
+        keepAlive.end();
         failSent(append -> new OutcomeUnknownException(why + " The request was sent and may still be committed."));
         failWaiting(append -> new NotDoneException(why + " The request was not sent."));
     }
@@ -316,13 +316,13 @@ public final class ClientAppender {
     private void openSession() {
         openRequest = requestIds.getAsLong();
         link.send(new Packet.OpenSession(openRequest, session, null, ttlMs, false));
-        startPatience();
+        startResponseTimer();
     }
 
     /** Sends a renewal even if appends are in flight, because their acknowledgements may refer to old entries. */
     private void renewSession(boolean isRepeated) {
-        if (isRepeated && window.isEmpty() && link.isUp() && isUseless()) {
-            link.moveOn("The member did not renew this client's session.");
+        if (isRepeated && window.isEmpty() && link.isUp() && isStalled()) {
+            link.failOver("The member did not renew this client's session.");
         }
         link.need();
         link.send(new Packet.Append(session, openedIndex, 0, false, 0, List.of()));
@@ -338,18 +338,18 @@ public final class ClientAppender {
     }
 
     private boolean maySendPacket() {
-        boolean hasAny = window.cursor() < window.end() || (!waiting.isEmpty() && hasRoom());
-        int limit = isProbing ? 1 : MAX_PACKETS_UNDER_WAY;
-        return hasAny && pause == null && window.packetsUnderWay() < limit;
+        boolean hasAny = window.cursor() < window.end() || (!waiting.isEmpty() && hasCapacity());
+        int limit = isProbing ? 1 : MAX_PACKETS_IN_FLIGHT;
+        return hasAny && backoffTimer == null && window.packetsInFlight() < limit;
     }
 
     /** Returns whether the next queued append may get a sequence number. */
-    private boolean hasRoom() {
+    private boolean hasCapacity() {
         ClientAppend next = waiting.peek();
         boolean areResultsHeld = next == null
                 || next.machine() == 0
                 || window.isEmpty()
-                || (window.end() - window.first()) * (resultBytes + RESULT_OVERHEAD_BYTES) < RESULT_BYTES_UNDER_WAY;
+                || (window.end() - window.first()) * (resultBytes + RESULT_OVERHEAD_BYTES) < MAX_RESULT_BYTES_IN_FLIGHT;
         return !window.isFull() && areResultsHeld;
     }
 
@@ -378,8 +378,8 @@ public final class ClientAppender {
             return false;
         }
         window.sentUpTo(next);
-        if (patience == null) {
-            startPatience();
+        if (responseTimer == null) {
+            startResponseTimer();
         }
         return true;
     }
@@ -400,7 +400,7 @@ public final class ClientAppender {
         if (sequence < window.end()) {
             return window.get(sequence);
         }
-        while (hasRoom()) {
+        while (hasCapacity()) {
             ClientAppend next = waiting.poll();
             if (next == null) {
                 return null;
@@ -415,12 +415,12 @@ public final class ClientAppender {
 
     private void madeProgress() {
         progressNanos = loop.nanoTime();
-        patienceNanos = FIRST_PATIENCE_NANOS;
+        responseTimeoutNanos = INITIAL_RESPONSE_TIMEOUT_NANOS;
         isProbing = false;
         backoff.reset();
-        stopPatience();
+        stopResponseTimer();
         if (!window.isEmpty()) {
-            startPatience();
+            startResponseTimer();
         }
     }
 
@@ -428,75 +428,75 @@ public final class ClientAppender {
      * Retries from the first unacknowledged append after a back-off, or fails over if this member is closed or makes no
      * progress.
      */
-    private void tryAgainLater(Refusal refusal) {
-        if (pause != null) {
+    private void retryLater(Refusal refusal) {
+        if (backoffTimer != null) {
             return;
         }
-        if (refusal.code() == Refusal.Code.CLOSED || isUseless()) {
-            link.moveOn(refusal.detail());
+        if (refusal.code() == Refusal.Code.CLOSED || isStalled()) {
+            link.failOver(refusal.detail());
             return;
         }
-        stopPatience();
+        stopResponseTimer();
         isProbing = true;
-        window.goBack();
-        pauseFor(backoff.nextDelayNanos());
+        window.rewind();
+        backOffFor(backoff.nextDelayNanos());
     }
 
-    private boolean isUseless() {
-        return loop.nanoTime() - progressNanos >= USELESS_AFTER_NANOS;
+    private boolean isStalled() {
+        return loop.nanoTime() - progressNanos >= FAILOVER_AFTER_NANOS;
     }
 
     private void startAgain() {
         stopTimers();
-        window.goBack();
+        window.rewind();
         proceed();
     }
 
-    private void pauseFor(long nanos) {
-        pause = loop.schedule(nanos, () -> {
-            pause = null;
+    private void backOffFor(long nanos) {
+        backoffTimer = loop.schedule(nanos, () -> {
+            backoffTimer = null;
             proceed();
         });
     }
 
-    private void startPatience() {
-        patience = loop.schedule(patienceNanos, () -> {
-            patience = null;
-            ranOutOfPatience();
+    private void startResponseTimer() {
+        responseTimer = loop.schedule(responseTimeoutNanos, () -> {
+            responseTimer = null;
+            onResponseTimeout();
         });
     }
 
     /** Handles a response timeout on a live connection: the request was lost beyond the member, or is slow. */
-    private void ranOutOfPatience() {
+    private void onResponseTimeout() {
         if (link.queuedBytes() > 0) {
-            startPatience();
-        } else if (isUseless()) {
-            link.moveOn("The member did not respond to an append within "
+            startResponseTimer();
+        } else if (isStalled()) {
+            link.failOver("The member did not respond to an append within "
                     + TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - progressNanos) + " ms.");
         } else {
-            patienceNanos = Math.min(LONGEST_PATIENCE_NANOS, 2 * patienceNanos);
+            responseTimeoutNanos = Math.min(MAX_RESPONSE_TIMEOUT_NANOS, 2 * responseTimeoutNanos);
             isProbing = true;
             startAgain();
         }
     }
 
-    private void stopPatience() {
-        if (patience != null) {
-            patience.cancel();
-            patience = null;
+    private void stopResponseTimer() {
+        if (responseTimer != null) {
+            responseTimer.cancel();
+            responseTimer = null;
         }
     }
 
     private void stopTimers() {
-        stopPatience();
-        if (pause != null) {
-            pause.cancel();
-            pause = null;
+        stopResponseTimer();
+        if (backoffTimer != null) {
+            backoffTimer.cancel();
+            backoffTimer = null;
         }
     }
 
     /** Abandons the session. Appends sent in it cannot be retried and fail; unsent ones continue in a new session. */
-    private void giveUpSession(String why) {
+    private void abandonSession(String why) {
         stopTimers();
         FailoverConnection.Peer peer = link.peer();
         int bound = peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes();
@@ -531,6 +531,6 @@ public final class ClientAppender {
         } while (session == 0);
         isOpen = false;
         openRequest = 0;
-        renewal.end();
+        keepAlive.end();
     }
 }

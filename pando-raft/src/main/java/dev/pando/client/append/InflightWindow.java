@@ -43,7 +43,7 @@ final class InflightWindow {
     }
 
     /** Returns the number of packets that were sent and are not fully acknowledged. */
-    int packetsUnderWay() {
+    int packetsInFlight() {
         return packetEnds.size();
     }
 
@@ -73,7 +73,7 @@ final class InflightWindow {
     }
 
     /** Rewinds the cursor so that all unacknowledged appends are sent again. */
-    void goBack() {
+    void rewind() {
         cursor = first;
         packetEnds.clear();
     }

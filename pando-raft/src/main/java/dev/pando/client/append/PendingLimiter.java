@@ -34,9 +34,9 @@ public final class PendingLimiter {
      *
      * @return false if the limiter is closed
      */
-    public boolean take(long size, long limitNanos) throws InterruptedException, TimeoutException {
-        long deadline = System.nanoTime() + limitNanos;
-        if (!turnstile.tryLock(limitNanos, TimeUnit.NANOSECONDS)) {
+    public boolean take(long size, long timeoutNanos) throws InterruptedException, TimeoutException {
+        long deadline = System.nanoTime() + timeoutNanos;
+        if (!turnstile.tryLock(timeoutNanos, TimeUnit.NANOSECONDS)) {
             throw new TimeoutException();
         }
         try {

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  * faster than roughly the local clock, so two thirds remain for retries. Runs on the client's event loop.
  */
 final class SessionKeepAlive {
-    private static final int PAUSES_BEFORE_DUE = 4;
-    private static final int PAUSES_OF_A_LIFE = 12;
+    private static final int INTERVALS_BEFORE_RENEWAL = 4;
+    private static final int INTERVALS_PER_TTL = 12;
 
     private final ClientLoop loop;
-    private final long pauseNanos;
+    private final long intervalNanos;
     private final Session session;
 
     /** When an entry of the session was last confirmed to be in the log. */
-    private long heardNanos;
+    private long lastActivityNanos;
 
     /** Whether a renewal has been requested since then and is unconfirmed. */
     private boolean isDue;
@@ -40,7 +40,7 @@ final class SessionKeepAlive {
 
     SessionKeepAlive(ClientLoop loop, long ttlMs, Session session) {
         this.loop = loop;
-        this.pauseNanos = TimeUnit.MILLISECONDS.toNanos(ttlMs) / PAUSES_OF_A_LIFE;
+        this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(ttlMs) / INTERVALS_PER_TTL;
         this.session = session;
     }
 
@@ -52,13 +52,13 @@ final class SessionKeepAlive {
     /** Starts tracking a newly opened session. */
     void begin() {
         end();
-        heard();
-        ringAfter(PAUSES_BEFORE_DUE * pauseNanos);
+        recordActivity();
+        scheduleCheck(INTERVALS_BEFORE_RENEWAL * intervalNanos);
     }
 
     /** Records that an entry of the session is in the log. */
-    void heard() {
-        heardNanos = loop.nanoTime();
+    void recordActivity() {
+        lastActivityNanos = loop.nanoTime();
         isDue = false;
     }
 
@@ -71,21 +71,21 @@ final class SessionKeepAlive {
         }
     }
 
-    private void ringAfter(long nanos) {
-        timer = loop.schedule(nanos, this::ring);
+    private void scheduleCheck(long nanos) {
+        timer = loop.schedule(nanos, this::check);
     }
 
-    private void ring() {
-        long silentNanos = loop.nanoTime() - heardNanos;
+    private void check() {
+        long idleNanos = loop.nanoTime() - lastActivityNanos;
         boolean wasDue = isDue;
-        if (silentNanos < PAUSES_BEFORE_DUE * pauseNanos) {
-            ringAfter(PAUSES_BEFORE_DUE * pauseNanos - silentNanos);
-        } else if (silentNanos < PAUSES_OF_A_LIFE * pauseNanos) {
-            ringAfter(pauseNanos);
+        if (idleNanos < INTERVALS_BEFORE_RENEWAL * intervalNanos) {
+            scheduleCheck(INTERVALS_BEFORE_RENEWAL * intervalNanos - idleNanos);
+        } else if (idleNanos < INTERVALS_PER_TTL * intervalNanos) {
+            scheduleCheck(intervalNanos);
             isDue = true;
             session.renew(wasDue);
         } else {
-            ringAfter(pauseNanos);
+            scheduleCheck(intervalNanos);
             session.lost();
         }
     }

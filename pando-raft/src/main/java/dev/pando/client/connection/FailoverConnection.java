@@ -36,9 +36,9 @@ public final class FailoverConnection {
     private static final Logger LOG = LoggerFactory.getLogger(FailoverConnection.class);
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PING_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
-    private static final long FIRST_OPENING_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long LONGEST_OPENING_NANOS = TimeUnit.SECONDS.toNanos(8);
+    private static final long UNRESPONSIVE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(6);
+    private static final long INITIAL_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final ClientLoop loop;
     private final Transport transport;
@@ -50,7 +50,7 @@ public final class FailoverConnection {
     private @Nullable Attempt current;
 
     /** Set during the back-off before the next connection attempt. */
-    private ClientLoop.@Nullable Timer pause;
+    private ClientLoop.@Nullable Timer backoffTimer;
 
     /** The member that was connected most recently. */
     private @Nullable Peer peer;
@@ -106,7 +106,7 @@ public final class FailoverConnection {
 
     /** Starts connecting, unless a connection is open or an attempt is in progress or scheduled. */
     public void need() {
-        if (!closed && current == null && pause == null) {
+        if (!closed && current == null && backoffTimer == null) {
             connect();
         }
     }
@@ -136,7 +136,7 @@ public final class FailoverConnection {
      *
      * @param why a human-readable sentence
      */
-    public void moveOn(String why) {
+    public void failOver(String why) {
         Attempt attempt = current;
         if (attempt != null) {
             attempt.drop(why);
@@ -146,8 +146,8 @@ public final class FailoverConnection {
     /** Closes the connection permanently. The owner gets no further calls. */
     public void close() {
         closed = true;
-        if (pause != null) {
-            pause.cancel();
+        if (backoffTimer != null) {
+            backoffTimer.cancel();
         }
         if (current != null) {
             current.cancelTimer();
@@ -186,28 +186,28 @@ public final class FailoverConnection {
         } else {
             owner.notReached();
         }
-        if (!closed && current == null && pause == null && owner.needsLink()) {
-            goOn();
+        if (!closed && current == null && backoffTimer == null && owner.needsLink()) {
+            tryNextAddress();
         }
     }
 
     /** Tries the next address, immediately or, if all addresses have failed in a row, after a back-off. */
-    private void goOn() {
+    private void tryNextAddress() {
         if (failuresInARow < addresses.all().size()) {
             connect();
             return;
         }
-        pause = loop.schedule(backoff.nextDelayNanos(), () -> {
-            pause = null;
+        backoffTimer = loop.schedule(backoff.nextDelayNanos(), () -> {
+            backoffTimer = null;
             if (owner.needsLink()) {
                 connect();
             }
         });
     }
 
-    private long openingLimitNanos() {
+    private long connectTimeoutNanos() {
         int rounds = failuresInARow / addresses.all().size();
-        return Math.min(LONGEST_OPENING_NANOS, FIRST_OPENING_NANOS << Math.min(rounds, 8));
+        return Math.min(MAX_CONNECT_TIMEOUT_NANOS, INITIAL_CONNECT_TIMEOUT_NANOS << Math.min(rounds, 8));
     }
 
     /** One connection, from dialling until it closes. Callbacks from transport threads are passed to the loop. */
@@ -218,7 +218,7 @@ public final class FailoverConnection {
         private ClientLoop.@Nullable Timer timer;
 
         /** When a packet was last received, or the owner started waiting for one. */
-        private long heardNanos;
+        private long lastActivityNanos;
 
         private long queuedAtLastTick;
 
@@ -227,10 +227,10 @@ public final class FailoverConnection {
         }
 
         void begin() {
-            long limitNanos = openingLimitNanos();
+            long timeoutNanos = connectTimeoutNanos();
             timer = loop.schedule(
-                    limitNanos,
-                    () -> drop("No response from " + address + " within " + TimeUnit.NANOSECONDS.toMillis(limitNanos)
+                    timeoutNanos,
+                    () -> drop("No response from " + address + " within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
                             + " ms."));
             connection = transport.connect(address, Hello.client(addresses.cluster()), this);
         }
@@ -267,7 +267,7 @@ public final class FailoverConnection {
         public void received(Connection from, long group, Packet packet) {
             loop.execute(() -> {
                 if (current == this) {
-                    heard(packet);
+                    onPacket(packet);
                 }
             });
         }
@@ -296,7 +296,7 @@ public final class FailoverConnection {
             peer = new Peer(address, welcome.member(), welcome.maxEntryBytes());
             isUp = true;
             cancelTimer();
-            heardNanos = loop.nanoTime();
+            lastActivityNanos = loop.nanoTime();
             timer = loop.schedule(TICK_NANOS, this::tick);
             send(PING_PACKET);
             owner.up();
@@ -307,8 +307,8 @@ public final class FailoverConnection {
             ended(this, new CloseReason(CloseReason.Kind.REFUSED, why));
         }
 
-        private void heard(Packet packet) {
-            heardNanos = loop.nanoTime();
+        private void onPacket(Packet packet) {
+            lastActivityNanos = loop.nanoTime();
             failuresInARow = 0;
             backoff.reset();
             addresses.worked(address);
@@ -335,14 +335,14 @@ public final class FailoverConnection {
             boolean isSending = queued != queuedAtLastTick;
             queuedAtLastTick = queued;
             if (isSending || !owner.needsLink()) {
-                heardNanos = loop.nanoTime();
+                lastActivityNanos = loop.nanoTime();
                 return;
             }
-            long silentNanos = loop.nanoTime() - heardNanos;
-            if (silentNanos >= SILENCE_NANOS) {
-                drop("The member at " + address + " did not respond for " + TimeUnit.NANOSECONDS.toMillis(silentNanos)
+            long idleNanos = loop.nanoTime() - lastActivityNanos;
+            if (idleNanos >= UNRESPONSIVE_AFTER_NANOS) {
+                drop("The member at " + address + " did not respond for " + TimeUnit.NANOSECONDS.toMillis(idleNanos)
                         + " ms.");
-            } else if (silentNanos >= PING_AFTER_NANOS) {
+            } else if (idleNanos >= PING_AFTER_NANOS) {
                 send(PING_PACKET);
             }
         }

@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 
 /**
  * The member addresses and cluster id known to a client. Addresses that the caller configured are kept forever; those
- * learned from members are replaced by each newer roster. Confined to the loop, except for {@link #troubles}.
+ * learned from members are replaced by each newer roster. Confined to the loop, except for {@link #errors}.
  */
 public final class KnownAddresses {
     private final List<String> given;
-    private final Set<String> told = new LinkedHashSet<>();
+    private final Set<String> learned = new LinkedHashSet<>();
 
     /** The latest failure of each address, cleared when a packet arrives from that address. */
     private final Map<String, CloseReason> failures = new LinkedHashMap<>();
@@ -34,7 +34,7 @@ public final class KnownAddresses {
     private long rosterIndex;
 
     /** The latest errors of all addresses, for error messages. Written by the loop, read by any thread. */
-    private volatile String troubles = "";
+    private volatile String errors = "";
 
     public KnownAddresses(List<String> given) {
         if (given.isEmpty()) {
@@ -55,7 +55,7 @@ public final class KnownAddresses {
     /** Returns all addresses, without duplicates, in the order in which they are tried. */
     List<String> all() {
         Set<String> all = new LinkedHashSet<>(given);
-        all.addAll(told);
+        all.addAll(learned);
         return new ArrayList<>(all);
     }
 
@@ -75,8 +75,8 @@ public final class KnownAddresses {
         }
         if (status.configurationIndex() >= rosterIndex && !status.members().isEmpty()) {
             rosterIndex = status.configurationIndex();
-            told.clear();
-            status.members().forEach(member -> told.add(member.address()));
+            learned.clear();
+            status.members().forEach(member -> learned.add(member.address()));
         }
     }
 
@@ -84,7 +84,7 @@ public final class KnownAddresses {
     void learn(Packet.Refusal refusal) {
         String leader = refusal.leader();
         if (leader != null) {
-            told.add(leader);
+            learned.add(leader);
         }
     }
 
@@ -96,12 +96,12 @@ public final class KnownAddresses {
 
     void failed(String address, CloseReason reason) {
         failures.put(address, reason);
-        describeTroubles();
+        updateErrors();
     }
 
     void worked(String address) {
         if (failures.remove(address) != null) {
-            describeTroubles();
+            updateErrors();
         }
     }
 
@@ -114,12 +114,12 @@ public final class KnownAddresses {
     }
 
     /** Returns the latest errors of the failing addresses, to append to a message; may be empty. Thread-safe. */
-    public String troubles() {
-        return troubles;
+    public String errors() {
+        return errors;
     }
 
-    private void describeTroubles() {
-        troubles = failures.values().stream()
+    private void updateErrors() {
+        errors = failures.values().stream()
                 .map(reason -> " " + reason.detail())
                 .distinct()
                 .collect(Collectors.joining());

@@ -49,9 +49,9 @@ public final class LoopThread implements ClientLoop {
     }
 
     /** Waits until the thread ends, the timeout elapses or the caller is interrupted. */
-    public void awaitEnd(long limitMs) {
+    public void awaitEnd(long timeoutMs) {
         try {
-            thread.join(limitMs);
+            thread.join(timeoutMs);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

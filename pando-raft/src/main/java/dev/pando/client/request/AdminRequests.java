@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class AdminRequests {
     static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ClientLoop loop;
     private final FailoverConnection link;
@@ -32,15 +32,15 @@ public final class AdminRequests {
     private final KnownAddresses addresses;
 
     /** The pending operations by request id, in submission order. */
-    private final Map<Long, Given> open = new LinkedHashMap<>();
+    private final Map<Long, PendingOperation> open = new LinkedHashMap<>();
 
     /**
      * A pending operation.
      *
-     * @param order the operation and its retry state
+     * @param state the operation and its retry state
      * @param done completed on the loop, so dependent actions must not block
      */
-    private record Given(AdminRetryState order, CompletableFuture<@Nullable Void> done, ClientLoop.Timer limit) {}
+    private record PendingOperation(AdminRetryState state, CompletableFuture<@Nullable Void> done, ClientLoop.Timer limit) {}
 
     public AdminRequests(ClientLoop loop, FailoverConnection link, LongSupplier requestIds, KnownAddresses addresses) {
         this.loop = loop;
@@ -54,9 +54,9 @@ public final class AdminRequests {
     }
 
     /** @param done completed on the loop, so dependent actions must not block */
-    public void give(AdminOperation order, CompletableFuture<@Nullable Void> done) {
+    public void submit(AdminOperation operation, CompletableFuture<@Nullable Void> done) {
         long id = requestIds.getAsLong();
-        open.put(id, new Given(new AdminRetryState(order), done, loop.schedule(LIMIT_NANOS, () -> ranOut(id))));
+        open.put(id, new PendingOperation(new AdminRetryState(operation), done, loop.schedule(LIMIT_NANOS, () -> onTimeout(id))));
         send(id);
     }
 
@@ -65,8 +65,8 @@ public final class AdminRequests {
     }
 
     public void linkDown() {
-        new LinkedHashMap<>(open).forEach((id, given) -> {
-            RaftException failure = given.order().lost("The connection was lost before the response arrived.");
+        new LinkedHashMap<>(open).forEach((id, pending) -> {
+            RaftException failure = pending.state().lost("The connection was lost before the response arrived.");
             if (failure != null) {
                 end(id, failure);
             }
@@ -79,71 +79,71 @@ public final class AdminRequests {
 
     public void received(Packet.Transferred transferred) {
         long id = transferred.requestId();
-        Given given = open.get(id);
-        if (given == null || transferred.leader() != null) {
+        PendingOperation pending = open.get(id);
+        if (pending == null || transferred.leader() != null) {
             end(id, null);
         } else {
-            sendAgainUnless(id, given.order().lost("The member could not determine the outcome."));
+            retryOrFail(id, pending.state().lost("The member could not determine the outcome."));
         }
     }
 
     public void received(Packet.Refused refused) {
         long id = refused.requestId();
-        Given given = open.get(id);
-        if (given == null) {
+        PendingOperation pending = open.get(id);
+        if (pending == null) {
             return;
         }
-        RaftException failure = given.order().refused(refused.refusal(), true);
+        RaftException failure = pending.state().refused(refused.refusal(), true);
         if (failure == null && refused.refusal().code() == Refusal.Code.CLOSED) {
-            link.moveOn(refused.refusal().detail());
+            link.failOver(refused.refusal().detail());
         } else {
-            sendAgainUnless(id, failure);
+            retryOrFail(id, failure);
         }
     }
 
     public void close(@Nullable Throwable cause) {
-        new LinkedHashMap<>(open).forEach((id, given) -> end(id, given.order().closed("The client", cause)));
+        new LinkedHashMap<>(open).forEach((id, pending) -> end(id, pending.state().closed("The client", cause)));
     }
 
     private void send(long id) {
-        Given given = open.get(id);
-        if (given == null || given.order().isAwaiting()) {
+        PendingOperation pending = open.get(id);
+        if (pending == null || pending.state().isAwaiting()) {
             return; // already sent on a connection that opened in the meantime
         }
-        if (!link.send(given.order().request(id))) {
-            given.order().notSent();
+        if (!link.send(pending.state().request(id))) {
+            pending.state().notSent();
             if (link.isUp()) {
-                sendAgainUnless(id, null);
+                retryOrFail(id, null);
             }
         }
     }
 
-    private void sendAgainUnless(long id, @Nullable RaftException failure) {
+    private void retryOrFail(long id, @Nullable RaftException failure) {
         if (failure != null) {
             end(id, failure);
         } else {
-            loop.schedule(AGAIN_NANOS, () -> send(id));
+            loop.schedule(RETRY_DELAY_NANOS, () -> send(id));
         }
     }
 
-    private void ranOut(long id) {
-        Given given = open.get(id);
-        if (given != null) {
+    private void onTimeout(long id) {
+        PendingOperation pending = open.get(id);
+        if (pending != null) {
             String limit = TimeUnit.NANOSECONDS.toSeconds(LIMIT_NANOS) + " s";
-            end(id, given.order().outOfTime(limit, addresses.troubles()));
+            end(id, pending.state().outOfTime(limit, addresses.errors()));
         }
     }
 
     private void end(long id, @Nullable RaftException failure) {
-        Given given = open.remove(id);
-        if (given == null) {
+        PendingOperation pending = open.remove(id);
+        if (pending == null) {
             return;
         }
-        given.limit().cancel();
+        pending.limit().cancel();
         if (failure == null) {
-            given.done().complete(null);
+            pending.done().complete(null);
         } else {
-            given.done().completeExceptionally(failure);
+            pending.done().completeExceptionally(failure);
         }
     }
 }

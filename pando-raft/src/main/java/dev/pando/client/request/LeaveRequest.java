@@ -28,12 +28,12 @@ public final class LeaveRequest implements ConnectionHandler {
     static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(90);
 
     private static final long REQUEST = 1;
-    private static final long ASK_OTHERS_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long ROSTER_CHECK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ClientLoop loop;
     private final Transport transport;
     private final KnownAddresses addresses;
-    private final StatusRequests questions;
+    private final StatusRequests statusRequests;
     private final FailoverConnection link;
     private final FailoverConnection.Peer member;
     private final CompletableFuture<@Nullable Void> done;
@@ -45,7 +45,7 @@ public final class LeaveRequest implements ConnectionHandler {
     /** Whether the member may have received the request. */
     private boolean wasSent;
 
-    private String trouble = "";
+    private String lastError = "";
 
     /** @param done completed on the loop, so dependent actions must not block */
     public LeaveRequest(
@@ -53,14 +53,14 @@ public final class LeaveRequest implements ConnectionHandler {
             Transport transport,
             RandomGenerator random,
             KnownAddresses addresses,
-            StatusRequests questions,
+            StatusRequests statusRequests,
             FailoverConnection link,
             FailoverConnection.Peer member,
             CompletableFuture<@Nullable Void> done) {
         this.loop = loop;
         this.transport = transport;
         this.addresses = addresses;
-        this.questions = questions;
+        this.statusRequests = statusRequests;
         this.link = link;
         this.member = member;
         this.done = done;
@@ -68,7 +68,7 @@ public final class LeaveRequest implements ConnectionHandler {
         this.limit = loop.schedule(
                 LIMIT_NANOS,
                 () -> fail("The member at " + member.address() + " has not left within "
-                        + TimeUnit.NANOSECONDS.toSeconds(LIMIT_NANOS) + " s." + trouble));
+                        + TimeUnit.NANOSECONDS.toSeconds(LIMIT_NANOS) + " s." + lastError));
     }
 
     public void begin() {
@@ -124,7 +124,7 @@ public final class LeaveRequest implements ConnectionHandler {
     }
 
     private void refused(Connection from, Packet.Refusal refusal) {
-        trouble = " Last response: " + refusal.detail();
+        lastError = " Last response: " + refusal.detail();
         switch (refusal.code()) {
             case INVALID ->
                 end(new NotDoneException("The member at " + member.address() + " cannot leave: " + refusal.detail()));
@@ -138,9 +138,9 @@ public final class LeaveRequest implements ConnectionHandler {
         if (done.isDone()) {
             return;
         }
-        trouble = " Last connection error: " + reason.detail();
+        lastError = " Last connection error: " + reason.detail();
         if (wasSent) {
-            askOthers();
+            checkRoster();
         } else if (reason.isRefusedForGood()) {
             fail("The member rejected this client: " + reason.detail());
         } else {
@@ -149,10 +149,10 @@ public final class LeaveRequest implements ConnectionHandler {
     }
 
     /** Checks the roster after the connection was lost with the request sent, since the member may have left. */
-    private void askOthers() {
-        questions.askStatus(ASK_OTHERS_NANOS, new StatusRequests.Asker() {
+    private void checkRoster() {
+        statusRequests.requestStatus(ROSTER_CHECK_TIMEOUT_NANOS, new StatusRequests.Callback() {
             @Override
-            public void told(Packet.StatusReply status) {
+            public void onResponse(Packet.StatusReply status) {
                 if (addresses.showsRemoval(status, member.id())) {
                     end(null);
                 } else {
@@ -161,7 +161,7 @@ public final class LeaveRequest implements ConnectionHandler {
             }
 
             @Override
-            public void notTold(RaftException why) {
+            public void onError(RaftException why) {
                 beginLater();
             }
         });

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * failover if necessary. Runs on the client's event loop.
  */
 public final class MachineQueries {
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long HALTED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** How long to wait for a member before failing over. Doubles each time, since a state machine may be slow. */
-    private static final long FIRST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long INITIAL_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final long LONGEST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(48);
+    private static final long MAX_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(48);
 
     private final ClientLoop loop;
     private final FailoverConnection link;
@@ -43,7 +43,7 @@ public final class MachineQueries {
     /** When the wait for the connected member began, or when its last response arrived. */
     private long sinceNanos;
 
-    private long patienceNanos = FIRST_PATIENCE_NANOS;
+    private long responseTimeoutNanos = INITIAL_RESPONSE_TIMEOUT_NANOS;
 
     /** Fires periodically while queries are pending. */
     private ClientLoop.@Nullable Timer timer;
@@ -56,7 +56,7 @@ public final class MachineQueries {
         private ClientLoop.@Nullable Timer limit;
 
         /** The latest rejection of this query, or empty if there was none. */
-        private String trouble = "";
+        private String lastError = "";
 
         Query(MachineType<?, ?> machine, Packet.Query packet, CompletableFuture<byte[]> answer) {
             this.machine = machine;
@@ -80,7 +80,7 @@ public final class MachineQueries {
             MachineType<?, ?> machine,
             byte[] query,
             Consistency consistency,
-            long limitNanos,
+            long timeoutNanos,
             CompletableFuture<byte[]> answer) {
         long id = requestIds.getAsLong();
         Query asked = new Query(machine, new Packet.Query(id, machine.id(), freshness(consistency), query), answer);
@@ -88,13 +88,13 @@ public final class MachineQueries {
             sinceNanos = loop.nanoTime();
         }
         open.put(id, asked);
-        if (limitNanos != Long.MAX_VALUE) {
-            asked.limit = loop.schedule(limitNanos, () -> ranOutOfTime(asked, limitNanos));
+        if (timeoutNanos != Long.MAX_VALUE) {
+            asked.limit = loop.schedule(timeoutNanos, () -> onTimeout(asked, timeoutNanos));
         }
         CompletableFuture<?> unused = answer.whenComplete((found, failure) -> loop.execute(() -> over(id)));
         send(asked);
         if (timer == null) {
-            ringLater();
+            scheduleTimeoutCheck();
         }
     }
 
@@ -106,10 +106,10 @@ public final class MachineQueries {
         };
     }
 
-    private void ranOutOfTime(Query query, long limitNanos) {
+    private void onTimeout(Query query, long timeoutNanos) {
         query.answer.completeExceptionally(new NoLeaderException("The read of state " + query.machine
-                + " got no response within " + TimeUnit.NANOSECONDS.toMillis(limitNanos) + " ms. Try again."
-                + query.trouble + addresses.troubles()));
+                + " got no response within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms. Try again."
+                + query.lastError + addresses.errors()));
     }
 
     /** Forgets a query that has completed or was cancelled. */
@@ -130,7 +130,7 @@ public final class MachineQueries {
         Query query = open.get(reply.requestId());
         if (query != null) {
             sinceNanos = loop.nanoTime();
-            patienceNanos = FIRST_PATIENCE_NANOS;
+            responseTimeoutNanos = INITIAL_RESPONSE_TIMEOUT_NANOS;
             over(reply.requestId());
             query.answer.complete(reply.result());
         }
@@ -142,7 +142,7 @@ public final class MachineQueries {
             return;
         }
         Packet.Refusal refusal = refused.refusal();
-        query.trouble = " " + refusal.detail();
+        query.lastError = " " + refusal.detail();
         switch (refusal.code()) {
             case INVALID -> {
                 over(refused.requestId());
@@ -150,16 +150,16 @@ public final class MachineQueries {
                         new NotDoneException(
                                 "The member rejected the read of state " + query.machine + ": " + refusal.detail()));
             }
-            case CLOSED -> link.moveOn(refusal.detail());
+            case CLOSED -> link.failOver(refusal.detail());
             case HALTED -> {
                 long connection = connections;
-                loop.schedule(HALTED_PAUSE_NANOS, () -> {
+                loop.schedule(HALTED_BACKOFF_NANOS, () -> {
                     if (open.containsKey(refused.requestId()) && connections == connection) {
-                        link.moveOn(refusal.detail());
+                        link.failOver(refusal.detail());
                     }
                 });
             }
-            default -> loop.schedule(AGAIN_NANOS, () -> send(query));
+            default -> loop.schedule(RETRY_DELAY_NANOS, () -> send(query));
         }
     }
 
@@ -180,17 +180,17 @@ public final class MachineQueries {
         }
     }
 
-    private void ringLater() {
-        timer = loop.schedule(FIRST_PATIENCE_NANOS, () -> {
+    private void scheduleTimeoutCheck() {
+        timer = loop.schedule(INITIAL_RESPONSE_TIMEOUT_NANOS, () -> {
             timer = null;
             if (open.isEmpty()) {
                 return;
             }
-            if (link.isUp() && loop.nanoTime() - sinceNanos >= patienceNanos) {
-                patienceNanos = Math.min(LONGEST_PATIENCE_NANOS, 2 * patienceNanos);
-                link.moveOn("The member did not respond to a state machine query.");
+            if (link.isUp() && loop.nanoTime() - sinceNanos >= responseTimeoutNanos) {
+                responseTimeoutNanos = Math.min(MAX_RESPONSE_TIMEOUT_NANOS, 2 * responseTimeoutNanos);
+                link.failOver("The member did not respond to a state machine query.");
             }
-            ringLater();
+            scheduleTimeoutCheck();
         });
     }
 }

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * until a response arrives or they time out. Runs on the client's event loop.
  */
 public final class StatusRequests {
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ClientLoop loop;
     private final FailoverConnection link;
@@ -28,13 +28,13 @@ public final class StatusRequests {
     private final KnownAddresses addresses;
 
     /** The pending requests by id, in submission order. */
-    private final Map<Long, Question> open = new LinkedHashMap<>();
+    private final Map<Long, PendingRequest> open = new LinkedHashMap<>();
 
     /** Receives the result of a status request. Exactly one method is called, once, on the loop. */
-    public interface Asker {
-        void told(Packet.StatusReply status);
+    public interface Callback {
+        void onResponse(Packet.StatusReply status);
 
-        void notTold(RaftException why);
+        void onError(RaftException why);
     }
 
     /**
@@ -42,10 +42,10 @@ public final class StatusRequests {
      *
      * @param packet builds the packet for a request id
      */
-    private record Question(
+    private record PendingRequest(
             LongFunction<Packet> packet,
-            Consumer<Packet> told,
-            Consumer<RaftException> notTold,
+            Consumer<Packet> onResponse,
+            Consumer<RaftException> onError,
             ClientLoop.Timer limit) {}
 
     public StatusRequests(ClientLoop loop, FailoverConnection link, LongSupplier requestIds, KnownAddresses addresses) {
@@ -59,39 +59,39 @@ public final class StatusRequests {
         return open.isEmpty();
     }
 
-    public void askStatus(long limitNanos, Asker asker) {
+    public void requestStatus(long timeoutNanos, Callback callback) {
         ask(
                 "No member reported its status within ",
                 id -> new Packet.Status(id, false),
-                limitNanos,
-                answer -> asker.told((Packet.StatusReply) answer),
-                asker::notTold);
+                timeoutNanos,
+                answer -> callback.onResponse((Packet.StatusReply) answer),
+                callback::onError);
     }
 
     /** Requests a commit index that covers every append acknowledged before this call (ReadIndex, §6.4). */
-    public void askReadIndex(long limitNanos, LongConsumer told, Consumer<RaftException> notTold) {
+    public void requestReadIndex(long timeoutNanos, LongConsumer onResponse, Consumer<RaftException> onError) {
         ask(
                 "No leader reported the commit index within ",
                 id -> new Packet.ReadIndex(id, false, false),
-                limitNanos,
-                answer -> told.accept(((Packet.ReadIndexReply) answer).index()),
-                notTold);
+                timeoutNanos,
+                answer -> onResponse.accept(((Packet.ReadIndexReply) answer).index()),
+                onError);
     }
 
     private void ask(
             String failure,
             LongFunction<Packet> packet,
-            long limitNanos,
-            Consumer<Packet> told,
-            Consumer<RaftException> notTold) {
+            long timeoutNanos,
+            Consumer<Packet> onResponse,
+            Consumer<RaftException> onError) {
         long id = requestIds.getAsLong();
         ClientLoop.Timer limit = loop.schedule(
-                limitNanos,
+                timeoutNanos,
                 () -> end(
                         id,
                         () -> new NoLeaderException(
-                                failure + TimeUnit.NANOSECONDS.toMillis(limitNanos) + " ms." + addresses.troubles())));
-        open.put(id, new Question(packet, told, notTold, limit));
+                                failure + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms." + addresses.errors())));
+        open.put(id, new PendingRequest(packet, onResponse, onError, limit));
         send(id);
     }
 
@@ -100,18 +100,18 @@ public final class StatusRequests {
     }
 
     public void received(Packet.StatusReply reply) {
-        told(reply.requestId(), reply);
+        onResponse(reply.requestId(), reply);
     }
 
     public void received(Packet.ReadIndexReply reply) {
-        told(reply.requestId(), reply);
+        onResponse(reply.requestId(), reply);
     }
 
-    private void told(long id, Packet answer) {
-        Question question = open.remove(id);
-        if (question != null) {
-            question.limit.cancel();
-            question.told.accept(answer);
+    private void onResponse(long id, Packet answer) {
+        PendingRequest request = open.remove(id);
+        if (request != null) {
+            request.limit.cancel();
+            request.onResponse.accept(answer);
         }
     }
 
@@ -124,8 +124,8 @@ public final class StatusRequests {
         switch (refusal.code()) {
             case INVALID ->
                     end(id, () -> new NoLeaderException("The member rejected the request: " + refusal.detail()));
-            case CLOSED -> link.moveOn(refusal.detail());
-            default -> loop.schedule(AGAIN_NANOS, () -> send(id));
+            case CLOSED -> link.failOver(refusal.detail());
+            default -> loop.schedule(RETRY_DELAY_NANOS, () -> send(id));
         }
     }
 
@@ -136,17 +136,17 @@ public final class StatusRequests {
     }
 
     private void send(long id) {
-        Question question = open.get(id);
-        if (question != null) {
-            link.send(question.packet.apply(id));
+        PendingRequest request = open.get(id);
+        if (request != null) {
+            link.send(request.packet.apply(id));
         }
     }
 
     private void end(long id, Supplier<RaftException> why) {
-        Question question = open.remove(id);
-        if (question != null) {
-            question.limit.cancel();
-            question.notTold.accept(why.get());
+        PendingRequest request = open.remove(id);
+        if (request != null) {
+            request.limit.cancel();
+            request.onError.accept(why.get());
         }
     }
 }

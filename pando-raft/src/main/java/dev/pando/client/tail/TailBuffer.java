@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TailBuffer implements Listener {
     /** Consumed bytes are reported in batches of this size, so that one message covers many entries. */
-    private static final long PORTION_BYTES = TailStream.BUFFER_BYTES / 4;
+    private static final long CREDIT_BATCH_BYTES = TailStream.BUFFER_BYTES / 4;
 
     private final LongConsumer taken;
     private final Runnable onClose;
@@ -126,19 +126,19 @@ public final class TailBuffer implements Listener {
     }
 
     /** Waits for an entry. Returns null on timeout or at the end of the stream. */
-    private @Nullable Entry take(long limitNanos) {
+    private @Nullable Entry take(long timeoutNanos) {
         LogEntry entry;
-        long portion = 0;
+        long credit = 0;
         try {
             lock.lockInterruptibly();
             try {
-                entry = await(limitNanos);
+                entry = await(timeoutNanos);
                 if (entry == null) {
                     return null;
                 }
                 takenBytes += entry.length();
-                if (takenBytes >= PORTION_BYTES) {
-                    portion = takenBytes;
+                if (takenBytes >= CREDIT_BATCH_BYTES) {
+                    credit = takenBytes;
                     takenBytes = 0;
                 }
             } finally {
@@ -149,16 +149,16 @@ public final class TailBuffer implements Listener {
             throw new InterruptedOperationException(
                     "The thread was interrupted while waiting for an entry; none was lost.", e);
         }
-        if (portion > 0) {
-            taken.accept(portion);
+        if (credit > 0) {
+            taken.accept(credit);
         }
         return new Entry(entry);
     }
 
-    private @Nullable LogEntry await(long limitNanos) throws InterruptedException {
-        long leftNanos = limitNanos;
+    private @Nullable LogEntry await(long timeoutNanos) throws InterruptedException {
+        long leftNanos = timeoutNanos;
         while (entries.isEmpty() && end == null && leftNanos > 0) {
-            if (limitNanos == Long.MAX_VALUE) {
+            if (timeoutNanos == Long.MAX_VALUE) {
                 changed.await();
             } else {
                 leftNanos = changed.awaitNanos(leftNanos);

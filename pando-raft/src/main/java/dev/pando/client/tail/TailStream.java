@@ -124,11 +124,11 @@ public final class TailStream implements FailoverConnection.Owner {
     private void received(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             if (entry.index() != next) {
-                broken("entry " + entry.index() + " when entry " + next + " was expected");
+                onProtocolViolation("entry " + entry.index() + " when entry " + next + " was expected");
                 return;
             }
             if (creditBytes <= 0) {
-                broken("entry " + next + " without flow-control credit");
+                onProtocolViolation("entry " + next + " without flow-control credit");
                 return;
             }
             next++;
@@ -141,7 +141,7 @@ public final class TailStream implements FailoverConnection.Owner {
 
     private void ended(long lastIndex) {
         if (lastIndex >= next) {
-            broken("the end of the log at " + lastIndex + " when entry " + next + " was expected");
+            onProtocolViolation("the end of the log at " + lastIndex + " when entry " + next + " was expected");
         } else {
             buffer.complete("all entries up to index " + (next - 1) + " were read.");
             over();
@@ -154,12 +154,12 @@ public final class TailStream implements FailoverConnection.Owner {
             case INVALID ->
                 end("the member at " + member() + " rejected the request for entries from index " + next + ": "
                         + refusal.detail());
-            case CLOSED -> link.moveOn(refusal.detail());
+            case CLOSED -> link.failOver(refusal.detail());
             default -> loop.schedule(backoff.nextDelayNanos(), this::ask);
         }
     }
 
-    private void broken(String what) {
+    private void onProtocolViolation(String what) {
         String why = "the member at " + member() + " sent " + what + ", which violates the protocol.";
         buffer.fail(why, new IllegalStateException(why));
         over();
@@ -181,7 +181,7 @@ public final class TailStream implements FailoverConnection.Owner {
         } else if (link.send(new Packet.TailCredit(requestId, bytes))) {
             creditBytes += bytes;
         } else {
-            link.moveOn("The connection to the member at " + member() + " is not accepting data.");
+            link.failOver("The connection to the member at " + member() + " is not accepting data.");
         }
     }
 
