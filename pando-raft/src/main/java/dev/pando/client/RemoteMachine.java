@@ -3,7 +3,7 @@ package dev.pando.client;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
-import dev.pando.runtime.session.CommandOutcome;
+import dev.pando.internal.CommandOutcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

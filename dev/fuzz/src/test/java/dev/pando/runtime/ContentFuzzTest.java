@@ -6,7 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.pando.Codec;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.fuzz.Allocation;
-import dev.pando.runtime.session.CommandOutcome;
+import dev.pando.internal.CommandOutcome;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.SnapshotStore;

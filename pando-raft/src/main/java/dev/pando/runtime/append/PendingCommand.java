@@ -2,7 +2,7 @@ package dev.pando.runtime.append;
 
 import dev.pando.MachineType;
 import dev.pando.RaftException;
-import dev.pando.runtime.session.CommandOutcome;
+import dev.pando.internal.CommandOutcome;
 
 /** A command of one of this member's callers, on its way into the log, and then to its machine. */
 public final class PendingCommand<R> extends PendingAppend<R> {

@@ -5,7 +5,7 @@ import dev.pando.CommandRejectedException;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.session.CommandOutcome;
+import dev.pando.internal.CommandOutcome;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.SplittableRandom;

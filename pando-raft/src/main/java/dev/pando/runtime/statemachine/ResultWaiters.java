@@ -1,9 +1,9 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.RaftException;
+import dev.pando.internal.CommandOutcome;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.append.PendingAppend;
-import dev.pando.runtime.session.CommandOutcome;
 import dev.pando.runtime.session.ResultCache;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
 import dev.pando.MachineType;
-import dev.pando.runtime.session.CommandOutcome;
+import dev.pando.internal.CommandOutcome;
 import dev.pando.runtime.session.ResultCache;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.pando.runtime.session;
+package dev.pando.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
