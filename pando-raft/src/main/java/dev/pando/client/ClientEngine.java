@@ -39,43 +39,43 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole client without its threads: takes what callers ask for, from any thread and without ever waiting, and does it
- * on the loop. Everything that it touches is given to it, so that it runs as well on virtual time.
+ * The non-blocking core of a client. It accepts calls from any thread and executes them on the event loop. The loop,
+ * transport and random source are injected, so it also runs on virtual time.
  */
 final class ClientEngine implements FailoverConnection.Owner {
-    /** How long a client's session lives when nothing is heard of it. */
+    /** How long a client's session may be idle before it expires. */
     static final long SESSION_TTL_MS = TimeUnit.MINUTES.toMillis(15);
 
     private final ClientLoop loop;
     private final Transport transport;
     private final RandomGenerator random;
     private final KnownAddresses addresses;
-    private final PendingLimiter room;
+    private final PendingLimiter limiter;
 
-    // Touched only on the loop.
+    // Accessed only on the loop.
     private final FailoverConnection link;
     private final AppendCompleter outcomes;
     private final ClientAppender appends;
-    private final StatusRequests questions;
+    private final StatusRequests statusRequests;
     private final MachineQueries queries;
-    private final AdminRequests orders;
-    private final Collection<LeaveRequest> leavings = new ArrayList<>();
+    private final AdminRequests adminRequests;
+    private final Collection<LeaveRequest> leaveRequests = new ArrayList<>();
     private @Nullable CompletableFuture<FailoverConnection.Peer> connecting;
     private long lastRequestId = FailoverConnection.PING;
 
-    // Touched by any thread.
+    // Accessed by any thread.
     private final ConcurrentLinkedQueue<ClientAppend> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDrainDue = new AtomicBoolean();
     private final Map<Long, CompletableFuture<?>> calls = new ConcurrentHashMap<>();
     private final AtomicLong lastCall = new AtomicLong();
     private final Set<TailStream> tails = ConcurrentHashMap.newKeySet();
 
-    /** Set by the loop before it ends what is pending: what comes later is ended by whoever brought it. */
+    /** Set by the loop before it fails the pending calls. A thread that submits a call later fails that call itself. */
     private volatile @Nullable ClosedException closed;
 
     /**
-     * @param callbacks runs what callers have attached to the futures of their appends
-     * @param sessionTtlMs how long its session lives, in replicated time, when nothing is heard of it
+     * @param callbacks runs the actions that callers attach to the futures of their appends
+     * @param sessionTtlMs how long the session may be idle before it expires, in replicated time
      */
     ClientEngine(
             ClientLoop loop,
@@ -83,35 +83,38 @@ final class ClientEngine implements FailoverConnection.Owner {
             RandomGenerator random,
             Executor callbacks,
             KnownAddresses addresses,
-            PendingLimiter room,
+            PendingLimiter limiter,
             long sessionTtlMs) {
         this.loop = loop;
         this.transport = transport;
         this.random = random;
         this.addresses = addresses;
-        this.room = room;
+        this.limiter = limiter;
         this.link = new FailoverConnection(loop, transport, random, addresses, this);
-        this.outcomes = new AppendCompleter(room, callbacks);
+        this.outcomes = new AppendCompleter(limiter, callbacks);
         this.appends = new ClientAppender(loop, link, random, this::nextRequestId, outcomes, sessionTtlMs);
-        this.questions = new StatusRequests(loop, link, this::nextRequestId, addresses);
+        this.statusRequests = new StatusRequests(loop, link, this::nextRequestId, addresses);
         this.queries = new MachineQueries(loop, link, this::nextRequestId, addresses);
-        this.orders = new AdminRequests(loop, link, this::nextRequestId, addresses);
+        this.adminRequests = new AdminRequests(loop, link, this::nextRequestId, addresses);
     }
 
-    /** Connects to the first member that answers. Futures of this class complete on the loop: nothing may wait there. */
-    CompletableFuture<FailoverConnection.Peer> connect(long limitNanos) {
+    /**
+     * Connects to the first member that responds. This class completes its futures on the loop, so dependent actions
+     * must not block.
+     */
+    CompletableFuture<FailoverConnection.Peer> connect(long timeoutNanos) {
         return call(connected -> {
             connecting = connected;
             ClientLoop.Timer limit = loop.schedule(
-                    limitNanos,
-                    () -> endConnecting("No member answered within " + TimeUnit.NANOSECONDS.toMillis(limitNanos)
+                    timeoutNanos,
+                    () -> endConnecting("No member responded within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
                             + " ms at " + addresses.given() + "."));
             afterwards(connected, limit::cancel);
             link.need();
         });
     }
 
-    /** Room has been taken for it. */
+    /** Queues an append. The caller must already have acquired capacity for it from the limiter. */
     void submit(ClientAppend append) {
         inbox.add(append);
         if (isDrainDue.compareAndSet(false, true)) {
@@ -123,26 +126,26 @@ final class ClientEngine implements FailoverConnection.Owner {
         }
     }
 
-    /** The caller doesn't want it any more; false if it was sent, so that it can't be withdrawn. */
+    /** Withdraws an append that the caller no longer wants. Returns false if it was already sent or withdrawn. */
     boolean withdraw(ClientAppend append) {
         boolean isWithdrawn = append.withdraw();
         if (isWithdrawn) {
-            room.giveBack(append.payload().length);
+            limiter.giveBack(append.payload().length);
             loop.execute(() -> appends.forget(append));
         }
         return isWithdrawn;
     }
 
-    CompletableFuture<Packet.StatusReply> status(long limitNanos) {
+    CompletableFuture<Packet.StatusReply> status(long timeoutNanos) {
         return call(answer -> {
-            questions.askStatus(limitNanos, new StatusRequests.Asker() {
+            statusRequests.requestStatus(timeoutNanos, new StatusRequests.Callback() {
                 @Override
-                public void told(Packet.StatusReply status) {
+                public void onResponse(Packet.StatusReply status) {
                     answer.complete(status);
                 }
 
                 @Override
-                public void notTold(RaftException why) {
+                public void onError(RaftException why) {
                     answer.completeExceptionally(why);
                 }
             });
@@ -150,26 +153,26 @@ final class ClientEngine implements FailoverConnection.Owner {
         });
     }
 
-    CompletableFuture<Long> readIndex(long limitNanos) {
+    CompletableFuture<Long> readIndex(long timeoutNanos) {
         return call(answer -> {
-            questions.askReadIndex(limitNanos, answer::complete, answer::completeExceptionally);
+            statusRequests.requestReadIndex(timeoutNanos, answer::complete, answer::completeExceptionally);
             link.need();
         });
     }
 
     /**
-     * Asks a machine; its answer is as members write it.
+     * Queries a state machine and returns the encoded result.
      *
-     * @param limitNanos {@link Long#MAX_VALUE} for none
+     * @param timeoutNanos the timeout, or {@link Long#MAX_VALUE} for none
      */
-    CompletableFuture<byte[]> query(MachineType<?, ?> machine, byte[] query, Consistency consistency, long limitNanos) {
+    CompletableFuture<byte[]> query(MachineType<?, ?> machine, byte[] query, Consistency consistency, long timeoutNanos) {
         return call(answer -> {
-            queries.ask(machine, query, consistency, limitNanos, answer);
+            queries.ask(machine, query, consistency, timeoutNanos, answer);
             link.need();
         });
     }
 
-    /** Why commands that wait do so, for messages; empty where it is not known. */
+    /** Returns why pending commands are stalled, for error messages; empty if unknown. */
     String whyHalted() {
         return appends.whyHalted();
     }
@@ -185,7 +188,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         return tail.buffer();
     }
 
-    /** Has the member leave that this is connected to, or was last. */
+    /** Makes the member that the client is, or was last, connected to leave its cluster. */
     CompletableFuture<@Nullable Void> leave() {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> left) -> {
             FailoverConnection.Peer peer = link.peer();
@@ -193,25 +196,25 @@ final class ClientEngine implements FailoverConnection.Owner {
                 left.completeExceptionally(new NotDoneException("The client has never been connected."));
                 return;
             }
-            LeaveRequest leaving = new LeaveRequest(loop, transport, random, addresses, questions, link, peer, left);
-            leavings.add(leaving);
-            afterwards(left, () -> leavings.remove(leaving));
-            leaving.begin();
+            LeaveRequest request = new LeaveRequest(loop, transport, random, addresses, statusRequests, link, peer, left);
+            leaveRequests.add(request);
+            afterwards(left, () -> leaveRequests.remove(request));
+            request.begin();
         });
     }
 
-    /** Has the cluster do something to itself. */
-    CompletableFuture<@Nullable Void> order(AdminOperation order) {
+    /** Runs an admin operation. */
+    CompletableFuture<@Nullable Void> runAdmin(AdminOperation operation) {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> done) -> {
-            orders.give(order, done);
+            adminRequests.submit(operation, done);
             link.need();
         });
     }
 
     /**
-     * Ends everything that is pending, then the loop.
+     * Fails all pending calls, then stops the loop.
      *
-     * @param cause null where the caller has closed it
+     * @param cause the failure that stops the client, or null if the application closed it
      */
     CompletableFuture<@Nullable Void> close(@Nullable Throwable cause) {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<@Nullable Void>();
@@ -226,9 +229,9 @@ final class ClientEngine implements FailoverConnection.Owner {
     public boolean needsLink() {
         return connecting != null
                 || appends.needsLink()
-                || !questions.isIdle()
+                || !statusRequests.isIdle()
                 || !queries.isIdle()
-                || !orders.isIdle();
+                || !adminRequests.isIdle();
     }
 
     @Override
@@ -238,22 +241,22 @@ final class ClientEngine implements FailoverConnection.Owner {
             connecting = null;
             waiting.complete(link.peer());
         }
-        questions.linkUp();
+        statusRequests.linkUp();
         queries.linkUp();
-        orders.linkUp();
+        adminRequests.linkUp();
         appends.linkUp();
     }
 
     @Override
     public void notReached() {
         if (connecting != null && addresses.allRefused()) {
-            endConnecting("No member lets this client in.");
+            endConnecting("Every member rejected this client.");
         }
     }
 
     @Override
     public void down() {
-        orders.linkDown();
+        adminRequests.linkDown();
         appends.linkDown();
     }
 
@@ -270,17 +273,17 @@ final class ClientEngine implements FailoverConnection.Owner {
         } else if (packet instanceof Packet.SessionOpened opened) {
             appends.received(opened);
         } else if (packet instanceof Packet.StatusReply status) {
-            questions.received(status);
+            statusRequests.received(status);
         } else if (packet instanceof Packet.ReadIndexReply index) {
-            questions.received(index);
+            statusRequests.received(index);
         } else if (packet instanceof Packet.Reconfigured reconfigured) {
-            orders.received(reconfigured);
+            adminRequests.received(reconfigured);
         } else if (packet instanceof Packet.Transferred transferred) {
-            orders.received(transferred);
+            adminRequests.received(transferred);
         } else if (packet instanceof Packet.Refused refused) {
-            questions.received(refused);
+            statusRequests.received(refused);
             queries.received(refused);
-            orders.received(refused);
+            adminRequests.received(refused);
             appends.received(refused);
         }
         outcomes.flush();
@@ -304,7 +307,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
             connecting = null;
-            waiting.completeExceptionally(new NoLeaderException(why + addresses.troubles()));
+            waiting.completeExceptionally(new NoLeaderException(why + addresses.errors()));
         }
     }
 
@@ -320,24 +323,24 @@ final class ClientEngine implements FailoverConnection.Owner {
             refuseInbox(why);
             appends.close("The client was closed.");
             outcomes.flush();
-            List.copyOf(leavings).forEach(leaving -> leaving.fail("The client was closed."));
-            orders.close(cause);
-            questions.close(() -> why);
+            List.copyOf(leaveRequests).forEach(request -> request.fail("The client was closed."));
+            adminRequests.close(cause);
+            statusRequests.close(() -> why);
             queries.close(why);
             tails.forEach(tail -> tail.end("the client was closed."));
             link.close();
         } finally {
             calls.values().forEach(call -> call.completeExceptionally(why));
-            room.close();
+            limiter.close();
             loop.close();
         }
     }
 
-    /** Not sent, and won't be. */
+    /** Fails the queued appends, none of which has been sent. */
     private void refuseInbox(ClosedException why) {
         for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
             if (append.withdraw()) {
-                room.giveBack(append.payload().length);
+                limiter.giveBack(append.payload().length);
                 append.fail(why);
             }
         }
@@ -352,7 +355,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         return ++lastRequestId;
     }
 
-    /** Runs a task on the loop that completes the future; if the loop runs no more, the future has failed. */
+    /** Runs a task on the loop that completes the returned future. The future fails if the client is closed. */
     private <T extends @Nullable Object> CompletableFuture<T> call(Consumer<CompletableFuture<T>> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         long number = lastCall.incrementAndGet();

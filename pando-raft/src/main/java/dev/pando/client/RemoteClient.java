@@ -49,46 +49,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What callers see of a client: gives their calls to a {@link ClientEngine} and, where they ask for it, waits. Owns the
- * engine's thread, the thread for callbacks, and the transport.
+ * The {@link PandoClient} implementation. It passes calls to a {@link ClientEngine} and blocks the calling thread for
+ * synchronous methods. It owns the engine's thread, the callback thread and the transport.
  */
 public final class RemoteClient implements PandoClient {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteClient.class);
-    private static final AtomicInteger MADE = new AtomicInteger();
+    private static final AtomicInteger CLIENT_COUNT = new AtomicInteger();
 
     private static final int MAX_PENDING = 1024;
     private static final long MAX_PENDING_BYTES = 16 << 20;
-    private static final long APPEND_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long STATUS_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long END_LIMIT_MS = 5_000;
+    private static final long APPEND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long STATUS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long SHUTDOWN_TIMEOUT_MS = 5_000;
 
     private final Transport transport;
     private final KnownAddresses addresses;
     private final LoopThread loop;
     private final CallbackThread callbacks;
-    private final PendingLimiter room = new PendingLimiter(MAX_PENDING, MAX_PENDING_BYTES);
+    private final PendingLimiter limiter = new PendingLimiter(MAX_PENDING, MAX_PENDING_BYTES);
     private final ClientEngine engine;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    /** From the first member's welcome; members agree on it. */
+    /** Taken from the first member's handshake; all members have the same value. */
     private volatile int maxEntryBytes;
 
     private RemoteClient(KnownAddresses addresses, Transport transport, RandomGenerator random) {
         this.transport = transport;
         this.addresses = addresses;
-        String name = "pando-client-" + MADE.incrementAndGet();
-        this.loop = new LoopThread(name, this::broken);
+        String name = "pando-client-" + CLIENT_COUNT.incrementAndGet();
+        this.loop = new LoopThread(name, this::onLoopFailure);
         this.callbacks = new CallbackThread(name + "-callbacks");
         this.engine =
-                new ClientEngine(loop, transport, random, callbacks, addresses, room, ClientEngine.SESSION_TTL_MS);
+                new ClientEngine(loop, transport, random, callbacks, addresses, limiter, ClientEngine.SESSION_TTL_MS);
     }
 
     /**
      * Connects over TCP.
      *
-     * @param tls null for connections without
-     * @throws IllegalArgumentException if an address is none, or a file for TLS can't be used
-     * @throws dev.pando.NoLeaderException if no member answers within the time limit
+     * @param tls the TLS options, or null for plaintext
+     * @throws IllegalArgumentException if an address is malformed or a TLS file is unusable
+     * @throws dev.pando.NoLeaderException if no member responds within the timeout
      */
     public static RemoteClient overTcp(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
         KnownAddresses addresses = new KnownAddresses(via);
@@ -97,10 +97,10 @@ public final class RemoteClient implements PandoClient {
     }
 
     /**
-     * Connects over a transport.
+     * Connects over the given transport.
      *
-     * @param transport belongs to the client from now on, which closes it
-     * @param random draws the session's id: no two clients may have the same one
+     * @param transport owned, and eventually closed, by the client
+     * @param random generates the session id, which must be unique among clients
      */
     static RemoteClient connect(
             KnownAddresses addresses, Duration timeout, Transport transport, RandomGenerator random) {
@@ -108,7 +108,7 @@ public final class RemoteClient implements PandoClient {
         try {
             client.loop.start();
             client.maxEntryBytes = client.await(
-                            client.engine.connect(TimeUnit.NANOSECONDS.convert(timeout)), "connected to a member")
+                            client.engine.connect(TimeUnit.NANOSECONDS.convert(timeout)), "a connection to a member")
                     .maxEntryBytes();
             return client;
         } catch (Throwable failure) {
@@ -121,7 +121,7 @@ public final class RemoteClient implements PandoClient {
     public CompletableFuture<Appended> appendAsync(byte[] payload) {
         ClientAppend append = ClientAppend.shared(payload);
         try {
-            enter(append, Long.MAX_VALUE);
+            acquireCapacity(append, Long.MAX_VALUE);
         } catch (RaftException refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -133,13 +133,13 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Appended append(byte[] payload) {
         ClientAppend append = ClientAppend.waitedFor(payload);
-        return submit(append, append.result(), APPEND_LIMIT_NANOS);
+        return submit(append, append.result(), APPEND_TIMEOUT_NANOS);
     }
 
-    /** Submits it, and waits for what comes of it. */
-    private <T> T submit(ClientAppend append, CompletableFuture<T> answer, long limitNanos) {
-        long deadline = System.nanoTime() + limitNanos;
-        enter(append, limitNanos);
+    /** Submits an append and waits for its result. */
+    private <T> T submit(ClientAppend append, CompletableFuture<T> answer, long timeoutNanos) {
+        long deadline = System.nanoTime() + timeoutNanos;
+        acquireCapacity(append, timeoutNanos);
         engine.submit(append);
         try {
             return answer.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -147,7 +147,8 @@ public final class RemoteClient implements PandoClient {
             throw unwrapped(e);
         } catch (TimeoutException e) {
             String why =
-                    "No answer came within " + seconds(limitNanos) + "." + engine.whyHalted() + addresses.troubles();
+                    "No response arrived within " + seconds(timeoutNanos) + "." + engine.whyHalted()
+                            + addresses.errors();
             return giveUp(append, answer, why, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -165,13 +166,16 @@ public final class RemoteClient implements PandoClient {
         return new RemoteMachine<>(type, this);
     }
 
-    /** Submits a command, and waits for its outcome. */
-    byte[] submit(int machine, byte[] command, long limitNanos) {
+    /** Submits a command and waits for its encoded outcome. */
+    byte[] submit(int machine, byte[] command, long timeoutNanos) {
         ClientCommand pending = new ClientCommand(machine, command, true);
-        return submit(pending, pending.outcome(), limitNanos);
+        return submit(pending, pending.outcome(), timeoutNanos);
     }
 
-    /** Submits a command without waiting. The outcome completes on the callback thread; cancelling it withdraws the command. */
+    /**
+     * Submits a command asynchronously. The future completes on the callback thread; cancelling it withdraws the
+     * command if it has not been sent.
+     */
     CompletableFuture<byte[]> submitAsync(int machine, byte[] command) {
         ClientCommand pending = new ClientCommand(machine, command, false);
         try {
@@ -180,39 +184,39 @@ public final class RemoteClient implements PandoClient {
         } catch (RaftException refused) {
             return CompletableFuture.failedFuture(refused);
         }
-        if (!room.tryTake(command.length)) {
+        if (!limiter.tryTake(command.length)) {
             return CompletableFuture.failedFuture(
                     isClosed.get()
                             ? closed()
                             : new OverloadedException(
-                                    "As much is pending as a client may have under way: " + MAX_PENDING
-                                            + " commands and payloads, or " + MAX_PENDING_BYTES
-                                            + " bytes. Wait for some of them, then submit again."));
+                                    "The client has reached its limit of " + MAX_PENDING
+                                            + " pending commands and payloads, or " + MAX_PENDING_BYTES
+                                            + " bytes. Wait for some to complete, then retry."));
         }
         CompletableFuture<?> unused = pending.outcome().whenComplete((outcome, failure) -> engine.withdraw(pending));
         engine.submit(pending);
         return pending.outcome();
     }
 
-    /** Asks a machine, and waits for the answer. */
+    /** Queries a state machine and waits for the encoded result. */
     byte[] read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
         checkOpen();
-        CompletableFuture<byte[]> answer = engine.query(machine, query, consistency, APPEND_LIMIT_NANOS);
+        CompletableFuture<byte[]> answer = engine.query(machine, query, consistency, APPEND_TIMEOUT_NANOS);
         try {
-            return await(answer, "told what was asked");
+            return await(answer, "the result of a read");
         } finally {
             answer.cancel(false); // if the thread was interrupted
         }
     }
 
-    /** Asks a machine without waiting. The answer completes on the loop. */
+    /** Queries a state machine asynchronously. The future completes on the loop. */
     CompletableFuture<byte[]> readAsync(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
         return isClosed.get()
                 ? CompletableFuture.failedFuture(closed())
                 : engine.query(machine, query, consistency, Long.MAX_VALUE);
     }
 
-    /** Where what callers attach to futures runs. */
+    /** Returns the executor for the actions that callers attach to futures. */
     Executor callbacks() {
         return callbacks;
     }
@@ -220,7 +224,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Listener tail(long fromIndex, boolean follow) {
         if (fromIndex < 1) {
-            throw new IllegalArgumentException("Indexes begin at 1, not at " + fromIndex + ".");
+            throw new IllegalArgumentException("The first index must be at least 1, but was " + fromIndex + ".");
         }
         checkOpen();
         return engine.tail(fromIndex, follow);
@@ -229,13 +233,13 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Status status() {
         checkOpen();
-        return StatusPackets.status(await(engine.status(STATUS_LIMIT_NANOS), "told the member's status"));
+        return StatusPackets.status(await(engine.status(STATUS_TIMEOUT_NANOS), "the member's status"));
     }
 
     @Override
     public Backup backup(OutputStream out) throws IOException {
         ClusterId cluster = status().cluster();
-        long last = await(engine.readIndex(STATUS_LIMIT_NANOS), "told up to where the log is committed");
+        long last = await(engine.readIndex(STATUS_TIMEOUT_NANOS), "the commit index");
         BackupWriter writer = new BackupWriter(out, cluster);
         try (Listener entries = tail(1, true)) {
             while (writer.lastIndex() < last) {
@@ -256,7 +260,7 @@ public final class RemoteClient implements PandoClient {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknownException(
-                    "The thread was interrupted while it waited for the member to leave: it may yet leave.", e);
+                    "The thread was interrupted while waiting for the member to leave. The member may still leave.", e);
         }
     }
 
@@ -267,48 +271,48 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void remove(MemberId member) {
-        awaitOrder(removeAsync(member));
+        awaitAdminOperation(removeAsync(member));
     }
 
     @Override
     public CompletableFuture<Void> removeAsync(MemberId member) {
         Objects.requireNonNull(member);
-        return onCallbacks(engine.order(AdminOperation.removal(member)));
+        return onCallbacks(engine.runAdmin(AdminOperation.removal(member)));
     }
 
     @Override
     public void reconfigure(Reconfiguration wanted) {
-        awaitOrder(reconfigureAsync(wanted));
+        awaitAdminOperation(reconfigureAsync(wanted));
     }
 
     @Override
     public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
         Objects.requireNonNull(wanted);
-        return onCallbacks(engine.order(AdminOperation.reconfiguration(wanted)));
+        return onCallbacks(engine.runAdmin(AdminOperation.reconfiguration(wanted)));
     }
 
     @Override
     public void transferLeadership() {
-        awaitOrder(transferLeadershipAsync());
+        awaitAdminOperation(transferLeadershipAsync());
     }
 
     @Override
     public void transferLeadership(MemberId target) {
-        awaitOrder(transferLeadershipAsync(target));
+        awaitAdminOperation(transferLeadershipAsync(target));
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync() {
-        return onCallbacks(engine.order(AdminOperation.transfer(null)));
+        return onCallbacks(engine.runAdmin(AdminOperation.transfer(null)));
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
         Objects.requireNonNull(target);
-        return onCallbacks(engine.order(AdminOperation.transfer(target)));
+        return onCallbacks(engine.runAdmin(AdminOperation.transfer(target)));
     }
 
-    /** The same, completed away from the loop, where nothing may wait. */
+    /** Returns a copy of the future that completes on the callback thread, because the loop must never block. */
     private CompletableFuture<Void> onCallbacks(CompletableFuture<@Nullable Void> answer) {
         CompletableFuture<Void> given = new CompletableFuture<>();
         CompletableFuture<?> unused = answer.whenCompleteAsync(
@@ -323,7 +327,7 @@ public final class RemoteClient implements PandoClient {
         return given;
     }
 
-    private static void awaitOrder(CompletableFuture<Void> answer) {
+    private static void awaitAdminOperation(CompletableFuture<Void> answer) {
         try {
             answer.get();
         } catch (ExecutionException e) {
@@ -331,8 +335,8 @@ public final class RemoteClient implements PandoClient {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknownException(
-                    "The thread was interrupted while it waited for the answer: what was asked may have come about, or"
-                            + " may yet.",
+                    "The thread was interrupted while waiting for the response. The operation may have taken effect"
+                            + " or still may.",
                     e);
         }
     }
@@ -342,39 +346,40 @@ public final class RemoteClient implements PandoClient {
         if (!isClosed.compareAndSet(false, true)) {
             return;
         }
-        room.close();
+        limiter.close();
         CompletableFuture<?> ended = engine.close(null);
         if (!loop.isCurrentThread()) {
             awaitQuietly(ended);
-            loop.awaitEnd(END_LIMIT_MS);
+            loop.awaitEnd(SHUTDOWN_TIMEOUT_MS);
         }
         callbacks.close();
         transport.close();
     }
 
-    /** Takes room for it, and waits until there is some. */
-    private void enter(ClientAppend append, long limitNanos) {
+    /** Acquires pending capacity for an append, waiting until some is available. */
+    private void acquireCapacity(ClientAppend append, long timeoutNanos) {
         checkOpen();
         checkSize(append);
         int size = append.payload().length;
         if (callbacks.isCurrentThread()) {
-            // What is pending ends on this thread: waiting for it here would never end.
-            room.takeAnyway(size);
+            // Pending appends complete on this thread, so waiting for capacity here would deadlock.
+            limiter.takeAnyway(size);
             return;
         }
         try {
-            if (!room.take(size, limitNanos)) {
-                room.giveBack(size);
+            if (!limiter.take(size, timeoutNanos)) {
+                limiter.giveBack(size);
                 throw closed();
             }
         } catch (TimeoutException e) {
             throw new NotDoneException(
-                    "Too much was pending for " + seconds(limitNanos) + "; this was not sent." + engine.whyHalted()
-                            + addresses.troubles(),
+                    "The request was not sent: too many appends were pending for " + seconds(timeoutNanos) + "."
+                            + engine.whyHalted()
+                            + addresses.errors(),
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NotDoneException("The thread was interrupted before this was sent.", e);
+            throw new NotDoneException("The thread was interrupted before the request was sent.", e);
         }
     }
 
@@ -388,12 +393,12 @@ public final class RemoteClient implements PandoClient {
 
     private <T> T giveUp(ClientAppend append, CompletableFuture<T> result, String why, Exception cause) {
         if (engine.withdraw(append)) {
-            throw new NotDoneException(why + " It had not been sent.", cause);
+            throw new NotDoneException(why + " The request was not sent.", cause);
         }
         if (result.isDone() && !result.isCompletedExceptionally()) {
             return result.join();
         }
-        throw new OutcomeUnknownException(why + " It was sent, and may yet be appended.", cause);
+        throw new OutcomeUnknownException(why + " The request was sent and may still be committed.", cause);
     }
 
     private <T> T await(CompletableFuture<T> answer, String forWhat) {
@@ -403,7 +408,7 @@ public final class RemoteClient implements PandoClient {
             throw unwrapped(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedOperationException("The thread was interrupted before it was " + forWhat + ".", e);
+            throw new InterruptedOperationException("The thread was interrupted while waiting for " + forWhat + ".", e);
         }
     }
 
@@ -411,17 +416,17 @@ public final class RemoteClient implements PandoClient {
         if (e.getCause() instanceof RaftException known) {
             return known;
         }
-        return new IllegalStateException("The client failed in a way that it should not.", e.getCause());
+        return new IllegalStateException("The client failed with an unexpected error.", e.getCause());
     }
 
-    /** As long as the engine needs for it, which never waits itself. */
+    /** Waits for the engine to shut down, which is quick because the engine never blocks. */
     private static void awaitQuietly(CompletableFuture<?> ended) {
         try {
-            ended.get(END_LIMIT_MS, TimeUnit.MILLISECONDS);
+            ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("The client did not end as it should.", e);
+            LOG.warn("The client did not shut down cleanly.", e);
         }
     }
 
@@ -435,10 +440,10 @@ public final class RemoteClient implements PandoClient {
         return new ClosedException("The client is closed.");
     }
 
-    /** A task of the loop let an exception out: the client is wrong about something, and stops. */
-    private void broken(Throwable failure) {
-        LOG.error("The client has failed, and stops.", failure);
-        room.close();
+    /** Stops the client after a loop task threw an exception, which indicates a bug in the client. */
+    private void onLoopFailure(Throwable failure) {
+        LOG.error("The client is stopping because of an internal error.", failure);
+        limiter.close();
         CompletableFuture<?> unused = engine.close(failure);
     }
 }

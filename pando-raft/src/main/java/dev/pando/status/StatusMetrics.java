@@ -5,29 +5,29 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The numbers of a record, and of the records in it, by their names: {@code writes.sync.p99Micros}. So versions understand each
- * other that measure different things: a name that the reader does not know is left out, and what has not been said is -1.
+ * Converts between nested records of numbers and a flat map keyed by path, such as {@code writes.sync.p99Micros}. This
+ * keeps versions with different metrics compatible: the reader ignores unknown names and uses -1 for missing ones.
  */
 final class StatusMetrics {
     static final long UNKNOWN = -1;
 
     private StatusMetrics() {}
 
-    /** @param numbers has nothing but numbers of type long, and such records */
+    /** @param numbers a record whose components are all longs or records of the same kind */
     static Map<String, Long> of(Record numbers) {
-        Map<String, Long> figures = new LinkedHashMap<>();
-        collect("", numbers, figures);
-        return figures;
+        Map<String, Long> metrics = new LinkedHashMap<>();
+        collect("", numbers, metrics);
+        return metrics;
     }
 
-    private static void collect(String prefix, Record numbers, Map<String, Long> figures) {
+    private static void collect(String prefix, Record numbers, Map<String, Long> metrics) {
         for (RecordComponent component : numbers.getClass().getRecordComponents()) {
             String name = prefix + component.getName();
             Object value = read(component, numbers);
             if (value instanceof Record nested) {
-                collect(name + ".", nested, figures);
+                collect(name + ".", nested, metrics);
             } else {
-                figures.put(name, (Long) value);
+                metrics.put(name, (Long) value);
             }
         }
     }
@@ -40,12 +40,12 @@ final class StatusMetrics {
         }
     }
 
-    /** The record that has these figures. */
-    static <T extends Record> T as(Class<T> type, Map<String, Long> figures) {
-        return type.cast(build("", type, figures));
+    /** Builds a record of the given type from the flat map. */
+    static <T extends Record> T as(Class<T> type, Map<String, Long> metrics) {
+        return type.cast(build("", type, metrics));
     }
 
-    private static Object build(String prefix, Class<?> type, Map<String, Long> figures) {
+    private static Object build(String prefix, Class<?> type, Map<String, Long> metrics) {
         RecordComponent[] components = type.getRecordComponents();
         Class<?>[] types = new Class<?>[components.length];
         Object[] values = new Object[components.length];
@@ -53,8 +53,8 @@ final class StatusMetrics {
             String name = prefix + components[i].getName();
             types[i] = components[i].getType();
             values[i] = types[i].isRecord()
-                    ? build(name + ".", types[i], figures)
-                    : (Object) figures.getOrDefault(name, UNKNOWN);
+                    ? build(name + ".", types[i], metrics)
+                    : (Object) metrics.getOrDefault(name, UNKNOWN);
         }
         try {
             return type.getConstructor(types).newInstance(values);

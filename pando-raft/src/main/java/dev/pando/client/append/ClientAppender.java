@@ -20,32 +20,33 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client and what it has under way: opens it when the first payload is there, numbers payloads, sends
- * them, and sends them again under the same numbers until they are known to be committed, through whichever member.
- * Never gives a payload a second number: what was sent in a session that the cluster has forgotten may have taken
- * effect, and ends as {@link OutcomeUnknownException} (§6.3). Keeps the session from expiring while there is nothing to
- * append. Runs on the loop.
+ * Manages a client's session and its in-flight appends. It opens the session for the first payload, assigns sequence
+ * numbers, and retries under the same numbers, through any member, until the payloads are committed. It also keeps the
+ * session alive while the client is idle. Runs on the client's event loop.
+ *
+ * <p>A payload never gets a second sequence number. If the cluster has dropped the session, payloads sent in it may
+ * have taken effect, so they fail with {@link OutcomeUnknownException} (§6.3).
  */
 public final class ClientAppender {
     private static final int MAX_PACKET_BYTES = 256 << 10;
 
-    /** With so many packets under way others wait, and by that grow: batches form without a timer. */
-    private static final int MAX_PACKETS_UNDER_WAY = 16;
+    /** The limit on packets in flight. Further payloads wait and so form batches without a timer. */
+    private static final int MAX_PACKETS_IN_FLIGHT = 16;
 
-    private static final long CROWDED_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long FIRST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long LONGEST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
-    private static final long USELESS_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long HALTED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long QUEUE_FULL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long INITIAL_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
+    private static final long FAILOVER_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Members keep results of a session's latest commands in as many bytes: no more should be under way. */
-    private static final int RESULT_BYTES_UNDER_WAY = 1 << 20;
+    /** Members cache this many bytes of results per session, so the results in flight should not exceed it. */
+    private static final int MAX_RESULT_BYTES_IN_FLIGHT = 1 << 20;
 
-    /** What they count for each besides its bytes. */
+    /** The overhead that members count for each cached result. */
     private static final int RESULT_OVERHEAD_BYTES = 128;
 
     private static final String LOST =
-            "The command has taken effect, once; its result is not known any more, or larger than a client is sent.";
+            "The command took effect once, but its result is no longer cached or is too large to send to a client.";
 
     private final ClientLoop loop;
     private final FailoverConnection link;
@@ -55,46 +56,46 @@ public final class ClientAppender {
     private final Backoff backoff;
     private final long ttlMs;
 
-    /** Without a sequence number yet, in the order of the calls. */
+    /** Appends that have no sequence number yet, in call order. */
     private final ArrayDeque<ClientAppend> waiting = new ArrayDeque<>();
 
     private InflightWindow window = new InflightWindow();
     private long session;
 
-    /** Whether the cluster has said that it has the session; stays so until it says that it hasn't. */
+    /** Whether the cluster has confirmed the session. Stays true until the session is found to be gone. */
     private boolean isOpen;
 
-    /** The index of the entry that opened it; says nothing before that. */
+    /** The index of the entry that opened the session; valid only while it is open. */
     private long openedIndex;
 
-    /** Of the latest request to open the session. */
+    /** The id of the latest request to open the session. */
     private long openRequest;
 
-    /** Set while nothing is sent because something was refused, or could not be sent. */
-    private ClientLoop.@Nullable Timer pause;
+    /** Set while sending is paused after a rejection or a failed send. */
+    private ClientLoop.@Nullable Timer backoffTimer;
 
-    /** Runs while an answer is due: when it rings, what is unanswered is sent again. */
-    private ClientLoop.@Nullable Timer patience;
+    /** Runs while a response is due. When it fires, unacknowledged appends are retried. */
+    private ClientLoop.@Nullable Timer responseTimer;
 
-    private long patienceNanos = FIRST_PATIENCE_NANOS;
+    private long responseTimeoutNanos = INITIAL_RESPONSE_TIMEOUT_NANOS;
 
-    /** After trouble, one packet is sent and no other before it is acknowledged. */
+    /** Set after a failure: only one packet may be in flight until it is acknowledged. */
     private boolean isProbing;
 
-    /** When something was last acknowledged, a member connected to, or nothing due. */
+    /** The time of the last progress: an acknowledgement, a new connection, or the end of an idle period. */
     private long progressNanos;
 
-    /** How large results are, about: the largest of late. Says how many commands may be under way. */
+    /** An estimate of the result size (a decaying maximum), which limits the number of commands in flight. */
     private long resultBytes;
 
-    /** Why commands are not carried out where this was last connected; empty if nothing is known against that. */
+    /** Why the last member used does not apply commands; empty if no halt is known. */
     private volatile String halted = "";
 
-    private final SessionKeepAlive renewal;
+    private final SessionKeepAlive keepAlive;
 
     /**
-     * @param requestIds gives numbers that no other request of the link has
-     * @param ttlMs how long its session is to live, in replicated time, when nothing is heard of it
+     * @param requestIds supplies request ids that are unique on the connection
+     * @param ttlMs how long the session may be idle before it expires, in replicated time
      */
     public ClientAppender(
             ClientLoop loop,
@@ -110,7 +111,7 @@ public final class ClientAppender {
         this.outcomes = outcomes;
         this.backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(100), random);
         this.ttlMs = ttlMs;
-        this.renewal = new SessionKeepAlive(loop, ttlMs, new SessionKeepAlive.Session() {
+        this.keepAlive = new SessionKeepAlive(loop, ttlMs, new SessionKeepAlive.Session() {
             @Override
             public void renew(boolean isRepeated) {
                 renewSession(isRepeated);
@@ -128,12 +129,12 @@ public final class ClientAppender {
         return waiting.isEmpty() && window.isEmpty();
     }
 
-    /** Whether something is to be sent, or an answer due. */
+    /** Returns whether there is something to send or a response is due. */
     public boolean needsLink() {
-        return !isIdle() || renewal.isDue();
+        return !isIdle() || keepAlive.isDue();
     }
 
-    /** To be sent after all that was given before. {@link #proceed} sends it. */
+    /** Queues an append behind all earlier ones. {@link #proceed} sends it. */
     public void add(ClientAppend append) {
         if (isIdle()) {
             progressNanos = loop.nanoTime();
@@ -141,14 +142,14 @@ public final class ClientAppender {
         waiting.add(append);
     }
 
-    /** It was withdrawn: forgets it if it is still here. */
+    /** Removes a withdrawn append from the queue, if it is still there. */
     public void forget(ClientAppend append) {
         waiting.remove(append);
     }
 
-    /** A member is connected: what it may not have is sent (again). */
+    /** Called when a member is connected. Sends or resends everything that the member may not have. */
     public void linkUp() {
-        if (renewal.isDue()) {
+        if (keepAlive.isDue()) {
             renewSession(false);
         }
         progressNanos = loop.nanoTime();
@@ -160,20 +161,20 @@ public final class ClientAppender {
         stopTimers();
     }
 
-    /** Sends what may be sent now. */
+    /** Sends as much as the current limits allow. */
     public void proceed() {
-        if (isIdle() || pause != null || !link.isUp()) {
+        if (isIdle() || backoffTimer != null || !link.isUp()) {
             return;
         }
         if (!isOpen) {
-            if (patience == null) {
+            if (responseTimer == null) {
                 openSession();
             }
             return;
         }
         while (maySendPacket()) {
             if (!sendPacket()) {
-                pauseFor(CROWDED_RETRY_NANOS);
+                backOffFor(QUEUE_FULL_RETRY_NANOS);
                 return;
             }
         }
@@ -183,13 +184,13 @@ public final class ClientAppender {
         if (opened.session() == session && !isOpen) {
             isOpen = true;
             openedIndex = opened.index();
-            renewal.begin();
+            keepAlive.begin();
             madeProgress();
             proceed();
         }
     }
 
-    /** An answer to a request that isn't of the link or of {@link Requests}. */
+    /** Handles the rejection of the request to open the session, and ignores other rejections. */
     public void received(Packet.Refused refused) {
         if (refused.requestId() != openRequest || isOpen) {
             return;
@@ -197,9 +198,9 @@ public final class ClientAppender {
         Refusal refusal = refused.refusal();
         if (refusal.code() == Refusal.Code.INVALID) {
             stopTimers();
-            failWaiting(append -> new NotDoneException("No session could be opened: " + refusal.detail()));
+            failWaiting(append -> new NotDoneException("Could not open a client session: " + refusal.detail()));
         } else {
-            tryAgainLater(refusal);
+            retryLater(refusal);
         }
     }
 
@@ -207,20 +208,20 @@ public final class ClientAppender {
         if (run.session() != session) {
             return;
         }
-        renewal.heard();
+        keepAlive.recordActivity();
         long from = Math.max(run.firstSequence(), window.first());
         long to = Math.min(run.firstSequence() + run.count(), window.end());
-        boolean isNews = false;
+        boolean hasProgress = false;
         for (long sequence = from; sequence < to; sequence++) {
             ClientAppend append = window.get(sequence);
             if (append != null && append.machine() == 0) {
                 window.take(sequence);
                 outcomes.succeed(append, new Appended(run.firstIndex() + sequence - run.firstSequence(), run.term()));
-                isNews = true;
+                hasProgress = true;
             }
         }
-        if (isNews) {
-            wereTaken();
+        if (hasProgress) {
+            onAcknowledged();
         }
     }
 
@@ -228,20 +229,20 @@ public final class ClientAppender {
         if (results.session() != session) {
             return;
         }
-        renewal.heard();
-        boolean isNews = false;
+        keepAlive.recordActivity();
+        boolean hasProgress = false;
         long sequence = results.firstSequence();
         for (byte[] outcome : results.outcomes()) {
-            isNews |= carriedOut(sequence, outcome);
+            hasProgress |= completeCommand(sequence, outcome);
             sequence++;
         }
-        if (isNews) {
+        if (hasProgress) {
             halted = "";
-            wereTaken();
+            onAcknowledged();
         }
     }
 
-    private boolean carriedOut(long sequence, byte[] outcome) {
+    private boolean completeCommand(long sequence, byte[] outcome) {
         if (sequence < window.first()
                 || sequence >= window.end()
                 || !(window.get(sequence) instanceof ClientCommand command)) {
@@ -257,14 +258,14 @@ public final class ClientAppender {
         return true;
     }
 
-    private void wereTaken() {
+    private void onAcknowledged() {
         window.advance();
         madeProgress();
         proceed();
     }
 
     public void received(Packet.AppendRefused refused) {
-        // From which number on doesn't matter: a packet may have been taken in part, and 0 stands for all that is due.
+        // The sequence number is ignored: a packet may have been partly accepted, and 0 means all outstanding appends.
         if (refused.session() != session) {
             return;
         }
@@ -276,58 +277,58 @@ public final class ClientAppender {
             return;
         }
         switch (refusal.code()) {
-            case NO_SESSION -> giveUpSession("The cluster has forgotten this client's session: " + refusal.detail());
-            case INVALID -> giveUpSession("The cluster refused what was appended: " + refusal.detail());
-            case HALTED -> goElsewhereLater(refusal.detail());
-            default -> tryAgainLater(refusal);
+            case NO_SESSION -> abandonSession("The cluster no longer has this client's session: " + refusal.detail());
+            case INVALID -> abandonSession("The cluster rejected the append: " + refusal.detail());
+            case HALTED -> failOverAfterHalt(refusal.detail());
+            default -> retryLater(refusal);
         }
     }
 
-    /** Why commands that wait do so, for messages; empty where it is not known. Any thread. */
+    /** Returns why pending commands are stalled, for error messages; empty if unknown. Thread-safe. */
     public String whyHalted() {
         return halted;
     }
 
-    /** This member's machines go no further. Perhaps none do: so not too often. */
-    private void goElsewhereLater(String why) {
+    /** Fails over because this member's state machines have halted. Backs off first, since all may have halted. */
+    private void failOverAfterHalt(String why) {
         halted = " " + why;
-        if (pause == null) {
-            stopPatience();
-            pause = loop.schedule(HALTED_PAUSE_NANOS, () -> {
-                pause = null;
+        if (backoffTimer == null) {
+            stopResponseTimer();
+            backoffTimer = loop.schedule(HALTED_BACKOFF_NANOS, () -> {
+                backoffTimer = null;
                 if (window.isEmpty()) {
-                    proceed(); // what has come meanwhile
+                    proceed(); // sends appends that were queued during the back-off
                 } else {
-                    link.moveOn(why);
+                    link.failOver(why);
                 }
             });
         }
     }
 
-    /** Ends everything that is pending. */
+    /** Fails all pending appends. */
     public void close(String why) {
         stopTimers();
-        renewal.end();
-        failSent(append -> new OutcomeUnknownException(why + " It was sent, and may yet be appended."));
-        failWaiting(append -> new NotDoneException(why + " It had not been sent."));
+        keepAlive.end();
+        failSent(append -> new OutcomeUnknownException(why + " The request was sent and may still be committed."));
+        failWaiting(append -> new NotDoneException(why + " The request was not sent."));
     }
 
     private void openSession() {
         openRequest = requestIds.getAsLong();
         link.send(new Packet.OpenSession(openRequest, session, null, ttlMs, false));
-        startPatience();
+        startResponseTimer();
     }
 
-    /** Whatever is under way: an acknowledgement may be of what was appended long ago. */
+    /** Sends a renewal even if appends are in flight, because their acknowledgements may refer to old entries. */
     private void renewSession(boolean isRepeated) {
-        if (isRepeated && window.isEmpty() && link.isUp() && isUseless()) {
-            link.moveOn("The member did not have this client's session renewed.");
+        if (isRepeated && window.isEmpty() && link.isUp() && isStalled()) {
+            link.failOver("The member did not renew this client's session.");
         }
         link.need();
         link.send(new Packet.Append(session, openedIndex, 0, false, 0, List.of()));
     }
 
-    /** Nothing of it is in doubt, so that nobody needs to hear that it is gone: what comes next goes into another. */
+    /** Replaces an idle session. No append is in doubt, so no caller is notified; later appends use the new one. */
     private void forgetIdleSession() {
         if (isOpen && window.isEmpty()) {
             window = new InflightWindow();
@@ -337,22 +338,22 @@ public final class ClientAppender {
     }
 
     private boolean maySendPacket() {
-        boolean hasAny = window.cursor() < window.end() || (!waiting.isEmpty() && hasRoom());
-        int limit = isProbing ? 1 : MAX_PACKETS_UNDER_WAY;
-        return hasAny && pause == null && window.packetsUnderWay() < limit;
+        boolean hasAny = window.cursor() < window.end() || (!waiting.isEmpty() && hasCapacity());
+        int limit = isProbing ? 1 : MAX_PACKETS_IN_FLIGHT;
+        return hasAny && backoffTimer == null && window.packetsInFlight() < limit;
     }
 
-    /** Whether what waits next may get a sequence number. */
-    private boolean hasRoom() {
+    /** Returns whether the next queued append may get a sequence number. */
+    private boolean hasCapacity() {
         ClientAppend next = waiting.peek();
         boolean areResultsHeld = next == null
                 || next.machine() == 0
                 || window.isEmpty()
-                || (window.end() - window.first()) * (resultBytes + RESULT_OVERHEAD_BYTES) < RESULT_BYTES_UNDER_WAY;
+                || (window.end() - window.first()) * (resultBytes + RESULT_OVERHEAD_BYTES) < MAX_RESULT_BYTES_IN_FLIGHT;
         return !window.isFull() && areResultsHeld;
     }
 
-    /** Sends one packet of what comes next; false if the connection doesn't take it now. */
+    /** Sends the next packet. Returns false if the connection cannot accept it now. */
     private boolean sendPacket() {
         List<byte[]> payloads = new ArrayList<>();
         long first = skipCommitted(window.cursor());
@@ -377,8 +378,8 @@ public final class ClientAppender {
             return false;
         }
         window.sentUpTo(next);
-        if (patience == null) {
-            startPatience();
+        if (responseTimer == null) {
+            startResponseTimer();
         }
         return true;
     }
@@ -391,12 +392,15 @@ public final class ClientAppender {
         return sequence;
     }
 
-    /** What has this number, or gets it now; null if there is nothing to send under it. */
+    /**
+     * Returns the append with this sequence number, assigning the number to a queued append if it is unused. Returns
+     * null if there is nothing to send under it.
+     */
     private @Nullable ClientAppend at(long sequence) {
         if (sequence < window.end()) {
             return window.get(sequence);
         }
-        while (hasRoom()) {
+        while (hasCapacity()) {
             ClientAppend next = waiting.poll();
             if (next == null) {
                 return null;
@@ -411,91 +415,94 @@ public final class ClientAppender {
 
     private void madeProgress() {
         progressNanos = loop.nanoTime();
-        patienceNanos = FIRST_PATIENCE_NANOS;
+        responseTimeoutNanos = INITIAL_RESPONSE_TIMEOUT_NANOS;
         isProbing = false;
         backoff.reset();
-        stopPatience();
+        stopResponseTimer();
         if (!window.isEmpty()) {
-            startPatience();
+            startResponseTimer();
         }
     }
 
-    /** Goes back to the first that is not acknowledged, after a moment; elsewhere, if this member is of no use. */
-    private void tryAgainLater(Refusal refusal) {
-        if (pause != null) {
+    /**
+     * Retries from the first unacknowledged append after a back-off, or fails over if this member is closed or makes no
+     * progress.
+     */
+    private void retryLater(Refusal refusal) {
+        if (backoffTimer != null) {
             return;
         }
-        if (refusal.code() == Refusal.Code.CLOSED || isUseless()) {
-            link.moveOn(refusal.detail());
+        if (refusal.code() == Refusal.Code.CLOSED || isStalled()) {
+            link.failOver(refusal.detail());
             return;
         }
-        stopPatience();
+        stopResponseTimer();
         isProbing = true;
-        window.goBack();
-        pauseFor(backoff.nextDelayNanos());
+        window.rewind();
+        backOffFor(backoff.nextDelayNanos());
     }
 
-    private boolean isUseless() {
-        return loop.nanoTime() - progressNanos >= USELESS_AFTER_NANOS;
+    private boolean isStalled() {
+        return loop.nanoTime() - progressNanos >= FAILOVER_AFTER_NANOS;
     }
 
     private void startAgain() {
         stopTimers();
-        window.goBack();
+        window.rewind();
         proceed();
     }
 
-    private void pauseFor(long nanos) {
-        pause = loop.schedule(nanos, () -> {
-            pause = null;
+    private void backOffFor(long nanos) {
+        backoffTimer = loop.schedule(nanos, () -> {
+            backoffTimer = null;
             proceed();
         });
     }
 
-    private void startPatience() {
-        patience = loop.schedule(patienceNanos, () -> {
-            patience = null;
-            ranOutOfPatience();
+    private void startResponseTimer() {
+        responseTimer = loop.schedule(responseTimeoutNanos, () -> {
+            responseTimer = null;
+            onResponseTimeout();
         });
     }
 
-    /** No answer for a while, though the link is up: it was lost behind the member, or takes long. */
-    private void ranOutOfPatience() {
+    /** Handles a response timeout on a live connection: the request was lost beyond the member, or is slow. */
+    private void onResponseTimeout() {
         if (link.queuedBytes() > 0) {
-            startPatience();
-        } else if (isUseless()) {
-            link.moveOn("The member did not answer what was appended within "
+            startResponseTimer();
+        } else if (isStalled()) {
+            link.failOver("The member did not respond to an append within "
                     + TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - progressNanos) + " ms.");
         } else {
-            patienceNanos = Math.min(LONGEST_PATIENCE_NANOS, 2 * patienceNanos);
+            responseTimeoutNanos = Math.min(MAX_RESPONSE_TIMEOUT_NANOS, 2 * responseTimeoutNanos);
             isProbing = true;
             startAgain();
         }
     }
 
-    private void stopPatience() {
-        if (patience != null) {
-            patience.cancel();
-            patience = null;
+    private void stopResponseTimer() {
+        if (responseTimer != null) {
+            responseTimer.cancel();
+            responseTimer = null;
         }
     }
 
     private void stopTimers() {
-        stopPatience();
-        if (pause != null) {
-            pause.cancel();
-            pause = null;
+        stopResponseTimer();
+        if (backoffTimer != null) {
+            backoffTimer.cancel();
+            backoffTimer = null;
         }
     }
 
-    /** What was sent in this session can't be sent again; what was not goes on in another. */
-    private void giveUpSession(String why) {
+    /** Abandons the session. Appends sent in it cannot be retried and fail; unsent ones continue in a new session. */
+    private void abandonSession(String why) {
         stopTimers();
         FailoverConnection.Peer peer = link.peer();
         int bound = peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes();
         failSent(append -> append.payload().length > bound
                 ? ClientAppend.tooLarge(append.payload().length, bound)
-                : new OutcomeUnknownException(why + " It was sent, and may have been appended before that."));
+                : new OutcomeUnknownException(why + " The request was sent and may have been committed earlier."));
         drawSession();
         proceed();
     }
@@ -524,6 +531,6 @@ public final class ClientAppender {
         } while (session == 0);
         isOpen = false;
         openRequest = 0;
-        renewal.end();
+        keepAlive.end();
     }
 }

@@ -5,61 +5,64 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a session from expiring: asks for its renewal when nothing was heard of it for a third of the time that it lives,
- * and again until something is. That time is a clock of the cluster's, which goes slower than this one's or about as fast;
- * two thirds are left for what may go wrong. Runs on the loop.
+ * Keeps a session from expiring. It requests a renewal once the session has been inactive for a third of its time to
+ * live, and repeats the request until activity is confirmed. The time to live is in replicated time, which runs no
+ * faster than roughly the local clock, so two thirds remain for retries. Runs on the client's event loop.
  */
 final class SessionKeepAlive {
-    private static final int PAUSES_BEFORE_DUE = 4;
-    private static final int PAUSES_OF_A_LIFE = 12;
+    private static final int INTERVALS_BEFORE_RENEWAL = 4;
+    private static final int INTERVALS_PER_TTL = 12;
 
     private final ClientLoop loop;
-    private final long pauseNanos;
+    private final long intervalNanos;
     private final Session session;
 
-    /** When an entry of the session was last known to be in the log. */
-    private long heardNanos;
+    /** When an entry of the session was last confirmed to be in the log. */
+    private long lastActivityNanos;
 
-    /** Whether renewal was asked for since then, and nothing heard. */
+    /** Whether a renewal has been requested since then and is unconfirmed. */
     private boolean isDue;
 
     /** Runs as long as there is a session. */
     private ClientLoop.@Nullable Timer timer;
 
-    /** What is renewed. Called on the loop. */
+    /** The session to keep alive. Called on the loop. */
     interface Session {
-        /** @param isRepeated whether it was asked for before, and nothing came of that */
+        /** @param isRepeated whether an earlier renewal request went unconfirmed */
         void renew(boolean isRepeated);
 
-        /** Nothing was heard of it for all the time that it lives: unless something is under way in it, it is given up. */
+        /**
+         * Called after a whole time to live without confirmation. The session is abandoned unless appends are in
+         * flight.
+         */
         void lost();
     }
 
     SessionKeepAlive(ClientLoop loop, long ttlMs, Session session) {
         this.loop = loop;
-        this.pauseNanos = TimeUnit.MILLISECONDS.toNanos(ttlMs) / PAUSES_OF_A_LIFE;
+        this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(ttlMs) / INTERVALS_PER_TTL;
         this.session = session;
     }
 
-    /** Whether the session waits to be renewed: somebody should be connected to. */
+    /** Returns whether a renewal is outstanding, so that a connection is needed. */
     boolean isDue() {
         return isDue;
     }
 
-    /** There is a session from now on. */
+    /** Starts tracking a newly opened session. */
     void begin() {
         end();
-        heard();
-        ringAfter(PAUSES_BEFORE_DUE * pauseNanos);
+        recordActivity();
+        scheduleCheck(INTERVALS_BEFORE_RENEWAL * intervalNanos);
     }
 
-    /** An entry of it is in the log. */
-    void heard() {
-        heardNanos = loop.nanoTime();
+    /** Records that an entry of the session is in the log. */
+    void recordActivity() {
+        lastActivityNanos = loop.nanoTime();
         isDue = false;
     }
 
-    /** There is none any more. */
+    /** Stops tracking the session. */
     void end() {
         isDue = false;
         if (timer != null) {
@@ -68,21 +71,21 @@ final class SessionKeepAlive {
         }
     }
 
-    private void ringAfter(long nanos) {
-        timer = loop.schedule(nanos, this::ring);
+    private void scheduleCheck(long nanos) {
+        timer = loop.schedule(nanos, this::check);
     }
 
-    private void ring() {
-        long silentNanos = loop.nanoTime() - heardNanos;
+    private void check() {
+        long idleNanos = loop.nanoTime() - lastActivityNanos;
         boolean wasDue = isDue;
-        if (silentNanos < PAUSES_BEFORE_DUE * pauseNanos) {
-            ringAfter(PAUSES_BEFORE_DUE * pauseNanos - silentNanos);
-        } else if (silentNanos < PAUSES_OF_A_LIFE * pauseNanos) {
-            ringAfter(pauseNanos);
+        if (idleNanos < INTERVALS_BEFORE_RENEWAL * intervalNanos) {
+            scheduleCheck(INTERVALS_BEFORE_RENEWAL * intervalNanos - idleNanos);
+        } else if (idleNanos < INTERVALS_PER_TTL * intervalNanos) {
+            scheduleCheck(intervalNanos);
             isDue = true;
             session.renew(wasDue);
         } else {
-            ringAfter(pauseNanos);
+            scheduleCheck(intervalNanos);
             session.lost();
         }
     }

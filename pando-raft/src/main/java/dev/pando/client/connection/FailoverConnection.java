@@ -19,25 +19,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection at a time to some member, kept up while its owner needs it: goes on to the next address when a member
- * is lost, refuses, or is silent for too long while an answer is due. Runs on the loop.
+ * Maintains a connection to one member at a time, for as long as its owner needs one. It fails over to the next address
+ * when the connection is lost or rejected, or when the member stays unresponsive while a response is due. Runs on the
+ * client's event loop.
  */
 public final class FailoverConnection {
-    /** The request id of {@link #PING_PACKET}, and of what a member says of its own accord when its roster changes. */
+    /** The request id of {@link #PING_PACKET}, and of the status that a member pushes when its roster changes. */
     public static final long PING = 0;
 
     /**
-     * Asked on each new connection, and of members that are silent; the reply also tells where the others are. As if
-     * forwarded, so that the member says what it knows itself, at once, and doesn't ask its leader.
+     * Sent on each new connection and to unresponsive members; the reply also lists the other members' addresses. It is
+     * marked as forwarded so that the member responds immediately instead of asking its leader.
      */
     private static final Packet PING_PACKET = new Packet.Status(PING, true);
 
     private static final Logger LOG = LoggerFactory.getLogger(FailoverConnection.class);
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PING_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
-    private static final long FIRST_OPENING_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long LONGEST_OPENING_NANOS = TimeUnit.SECONDS.toNanos(8);
+    private static final long UNRESPONSIVE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(6);
+    private static final long INITIAL_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final ClientLoop loop;
     private final Transport transport;
@@ -45,43 +46,48 @@ public final class FailoverConnection {
     private final Owner owner;
     private final Backoff backoff;
 
-    /** The connection that is up or opening; null where there is none. */
+    /** The connection that is open or opening, or null if there is none. */
     private @Nullable Attempt current;
 
-    /** Set while the link waits before it tries the next address. */
-    private ClientLoop.@Nullable Timer pause;
+    /** Set during the back-off before the next connection attempt. */
+    private ClientLoop.@Nullable Timer backoffTimer;
 
-    /** The member that was last connected to, and where. */
+    /** The member that was connected most recently. */
     private @Nullable Peer peer;
 
-    /** The address to try next; null for the one after the last that was tried. */
+    /** The address to try next, or null for the one after the last tried. */
     private @Nullable String preferred;
 
     private String lastTried = "";
 
-    /** Connections that ended, or never came about, since something was last received. */
+    /** The number of connections that closed or failed to open since a packet was last received. */
     private int failuresInARow;
 
     private boolean closed;
 
-    /** Who uses a link. Called on the loop. */
+    /** The user of the connection. Called on the loop. */
     public interface Owner {
-        /** Whether an answer is due, or something waits to be sent: then the link is kept up, and may not be silent. */
+        /**
+         * Returns whether a response is due or there is something to send. While true, the connection is kept open and
+         * the member must stay responsive.
+         */
         boolean needsLink();
 
-        /** A member is there: send it what is to be sent. */
+        /** Called when a member is connected, so that the owner can send its pending requests. */
         void up();
 
         void received(Packet packet);
 
-        /** A connection did not come about; {@link KnownAddresses} knows why. Another will be tried. */
+        /**
+         * Called when a connection attempt fails. {@link KnownAddresses} has the reason, and another attempt follows.
+         */
         default void notReached() {}
 
-        /** The connection is gone; what was sent on it may or may not have arrived. */
+        /** Called when the connection is lost. Packets sent on it may or may not have arrived. */
         void down();
     }
 
-    /** A member, as its address and its welcome say. */
+    /** A member's address, and the details from its handshake. */
     public record Peer(String address, MemberId id, int maxEntryBytes) {}
 
     public FailoverConnection(
@@ -93,14 +99,14 @@ public final class FailoverConnection {
         this.backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1), random);
     }
 
-    /** The first address to try, rather than the first that the caller gave. */
+    /** Sets the address to try first, instead of the first configured one. */
     public void prefer(String address) {
         preferred = address;
     }
 
-    /** The owner needs the link from now on: connects if it isn't up or on its way. */
+    /** Starts connecting, unless a connection is open or an attempt is in progress or scheduled. */
     public void need() {
-        if (!closed && current == null && pause == null) {
+        if (!closed && current == null && backoffTimer == null) {
             connect();
         }
     }
@@ -109,39 +115,39 @@ public final class FailoverConnection {
         return current != null && current.isUp;
     }
 
-    /** The member that was last connected to; null before the first. */
+    /** Returns the member that was connected most recently, or null before the first connection. */
     public @Nullable Peer peer() {
         return peer;
     }
 
-    /** Sends now or not at all; false if the link isn't up, or has more queued than the network takes. */
+    /** Sends a packet now or not at all. Returns false if the connection is down or its send queue is full. */
     public boolean send(Packet packet) {
         Attempt attempt = current;
         return attempt != null && attempt.isUp && attempt.connection().send(0, packet);
     }
 
-    /** Bytes that are queued here and not yet handed to the network. */
+    /** Returns the number of bytes queued and not yet written to the network. */
     public long queuedBytes() {
         return current == null ? 0 : current.connection().queuedBytes();
     }
 
     /**
-     * The member that this is connected to is of no use: drops it and goes on to the next.
+     * Drops the current connection and fails over to the next address.
      *
-     * @param why one sentence for a person
+     * @param why a human-readable sentence
      */
-    public void moveOn(String why) {
+    public void failOver(String why) {
         Attempt attempt = current;
         if (attempt != null) {
             attempt.drop(why);
         }
     }
 
-    /** Ends it for good; the owner hears nothing more. */
+    /** Closes the connection permanently. The owner gets no further calls. */
     public void close() {
         closed = true;
-        if (pause != null) {
-            pause.cancel();
+        if (backoffTimer != null) {
+            backoffTimer.cancel();
         }
         if (current != null) {
             current.cancelTimer();
@@ -168,7 +174,7 @@ public final class FailoverConnection {
         return all.get((all.indexOf(lastTried) + 1) % all.size());
     }
 
-    /** The current connection has ended, or never came about. */
+    /** Handles a connection that closed or failed to open. */
     private void ended(Attempt attempt, CloseReason reason) {
         LOG.debug("No connection to {}: {}", attempt.address, reason.detail());
         attempt.cancelTimer();
@@ -180,39 +186,39 @@ public final class FailoverConnection {
         } else {
             owner.notReached();
         }
-        if (!closed && current == null && pause == null && owner.needsLink()) {
-            goOn();
+        if (!closed && current == null && backoffTimer == null && owner.needsLink()) {
+            tryNextAddress();
         }
     }
 
-    /** Tries the next address: at once, unless all have failed in a row. */
-    private void goOn() {
+    /** Tries the next address, immediately or, if all addresses have failed in a row, after a back-off. */
+    private void tryNextAddress() {
         if (failuresInARow < addresses.all().size()) {
             connect();
             return;
         }
-        pause = loop.schedule(backoff.nextDelayNanos(), () -> {
-            pause = null;
+        backoffTimer = loop.schedule(backoff.nextDelayNanos(), () -> {
+            backoffTimer = null;
             if (owner.needsLink()) {
                 connect();
             }
         });
     }
 
-    private long openingLimitNanos() {
+    private long connectTimeoutNanos() {
         int rounds = failuresInARow / addresses.all().size();
-        return Math.min(LONGEST_OPENING_NANOS, FIRST_OPENING_NANOS << Math.min(rounds, 8));
+        return Math.min(MAX_CONNECT_TIMEOUT_NANOS, INITIAL_CONNECT_TIMEOUT_NANOS << Math.min(rounds, 8));
     }
 
-    /** One connection, from dialling to its end. What the transport's threads tell it goes to the loop first. */
+    /** One connection, from dialling until it closes. Callbacks from transport threads are passed to the loop. */
     private final class Attempt implements ConnectionHandler {
         private final String address;
         private @Nullable Connection connection;
         private boolean isUp;
         private ClientLoop.@Nullable Timer timer;
 
-        /** When something was last received, or the owner began to wait for it. */
-        private long heardNanos;
+        /** When a packet was last received, or the owner started waiting for one. */
+        private long lastActivityNanos;
 
         private long queuedAtLastTick;
 
@@ -221,10 +227,10 @@ public final class FailoverConnection {
         }
 
         void begin() {
-            long limitNanos = openingLimitNanos();
+            long timeoutNanos = connectTimeoutNanos();
             timer = loop.schedule(
-                    limitNanos,
-                    () -> drop("Nobody answered at " + address + " within " + TimeUnit.NANOSECONDS.toMillis(limitNanos)
+                    timeoutNanos,
+                    () -> drop("No response from " + address + " within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
                             + " ms."));
             connection = transport.connect(address, Hello.client(addresses.cluster()), this);
         }
@@ -232,7 +238,7 @@ public final class FailoverConnection {
         Connection connection() {
             Connection open = connection;
             if (open == null) {
-                throw new IllegalStateException("The attempt at " + address + " has not begun.");
+                throw new IllegalStateException("The connection attempt to " + address + " has not started.");
             }
             return open;
         }
@@ -261,7 +267,7 @@ public final class FailoverConnection {
         public void received(Connection from, long group, Packet packet) {
             loop.execute(() -> {
                 if (current == this) {
-                    heard(packet);
+                    onPacket(packet);
                 }
             });
         }
@@ -290,7 +296,7 @@ public final class FailoverConnection {
             peer = new Peer(address, welcome.member(), welcome.maxEntryBytes());
             isUp = true;
             cancelTimer();
-            heardNanos = loop.nanoTime();
+            lastActivityNanos = loop.nanoTime();
             timer = loop.schedule(TICK_NANOS, this::tick);
             send(PING_PACKET);
             owner.up();
@@ -301,8 +307,8 @@ public final class FailoverConnection {
             ended(this, new CloseReason(CloseReason.Kind.REFUSED, why));
         }
 
-        private void heard(Packet packet) {
-            heardNanos = loop.nanoTime();
+        private void onPacket(Packet packet) {
+            lastActivityNanos = loop.nanoTime();
             failuresInARow = 0;
             backoff.reset();
             addresses.worked(address);
@@ -322,21 +328,21 @@ public final class FailoverConnection {
             owner.received(packet);
         }
 
-        /** Sees to it that a member which has died, or a network which has parted, is noticed. */
+        /** Detects a dead member or a network partition: pings an unresponsive member, and eventually drops it. */
         private void tick() {
             timer = loop.schedule(TICK_NANOS, this::tick);
             long queued = connection().queuedBytes();
             boolean isSending = queued != queuedAtLastTick;
             queuedAtLastTick = queued;
             if (isSending || !owner.needsLink()) {
-                heardNanos = loop.nanoTime();
+                lastActivityNanos = loop.nanoTime();
                 return;
             }
-            long silentNanos = loop.nanoTime() - heardNanos;
-            if (silentNanos >= SILENCE_NANOS) {
-                drop("The member at " + address + " was silent for " + TimeUnit.NANOSECONDS.toMillis(silentNanos)
-                        + " ms while an answer was due.");
-            } else if (silentNanos >= PING_AFTER_NANOS) {
+            long idleNanos = loop.nanoTime() - lastActivityNanos;
+            if (idleNanos >= UNRESPONSIVE_AFTER_NANOS) {
+                drop("The member at " + address + " did not respond for " + TimeUnit.NANOSECONDS.toMillis(idleNanos)
+                        + " ms.");
+            } else if (idleNanos >= PING_AFTER_NANOS) {
                 send(PING_PACKET);
             }
         }

@@ -13,6 +13,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.PayloadView;
+import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.LongMap;
 import dev.pando.runtime.append.CommandResultSource;

@@ -175,7 +175,7 @@ final class LeadershipTransferTest {
         RaftException failure = failure(transfer, 2 * ELECTION_TIMEOUT_MS);
         assertThat(failure)
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("Leadership was not handed over: Member "
+                .hasMessage("Leadership was not transferred: Member "
                         + id(target).brief() + " did not take over within 1000 ms; member "
                         + id(leader).brief() + " leads on.");
         appends.forEach(append -> {
@@ -209,7 +209,7 @@ final class LeadershipTransferTest {
         for (MemberId target : List.of(id(learner), new MemberId(1, 2))) {
             assertThat(failure(member.transferLeadershipAsync(target), QUICKLY_MS))
                     .isInstanceOf(NotDoneException.class)
-                    .hasMessage("Leadership was not handed over: The transfer target must be a voter other than the "
+                    .hasMessage("Leadership was not transferred: The transfer target must be a voter other than the "
                             + "leader, but was " + target + ".");
         }
         assertThat(cluster.leader()).isSameAs(leader);
@@ -223,7 +223,7 @@ final class LeadershipTransferTest {
         cluster.runFor(2 * ELECTION_TIMEOUT_MS);
         assertThat(failure(SimulatedCluster.member(others.get(1)).transferLeadershipAsync(id), QUICKLY_MS))
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("Leadership was not handed over: Member " + id.brief()
+                .hasMessage("Leadership was not transferred: Member " + id.brief()
                         + " has not responded within an election timeout.");
     }
 
@@ -232,7 +232,7 @@ final class LeadershipTransferTest {
         others.forEach(other -> cluster.await(SimulatedCluster.member(other).leaveAsync()));
         assertThat(failure(SimulatedCluster.member(leader).transferLeadershipAsync(), QUICKLY_MS))
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("Leadership was not handed over: No other voter has responded within an election timeout.");
+                .hasMessage("Leadership was not transferred: No other voter has responded within an election timeout.");
     }
 
     @Test

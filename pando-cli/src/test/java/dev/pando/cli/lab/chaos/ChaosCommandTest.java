@@ -151,7 +151,7 @@ final class ChaosCommandTest {
                 "--operations-per-second 5 | --operations-per-second must be 20 to 10000, not 5",
                 "--faults kill,boom  | unknown fault 'boom'; expected one of: kill, pause, restart, membership, replace, partition, slow, full-disk, clock-jump, authority",
                 "--reads eventual    | 'eventual' is not one of linearizable, lease or local",
-                "--election-timeout 1ms | An election timeout is 50 ms to 1 min, not 1 ms",
+                "--election-timeout 1ms | The election timeout must be 50 ms to 1 min, but was 1 ms",
                 "--network pigeons   | --network must be namespaces, relay or auto, not 'pigeons'"
             })
     void whatMakesNoSenseIsRefusedBeforeAnythingStarts(String options, String message) {
