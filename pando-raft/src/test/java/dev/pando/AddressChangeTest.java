@@ -130,9 +130,9 @@ final class AddressChangeTest {
         assertThatThrownBy(() -> options(7).resume(":0"))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining(
-                        "Member " + original.self().id() + " runs at "
+                        "Member " + original.self().id() + " is already running at "
                                 + original.self().address()
-                                + ", and this would be a second process of it: a data directory must not be used twice, nor copied.");
+                                + ". A data directory must not be used twice or copied.");
         assertThatThrownBy(() ->
                         options(7).join(":0", List.of(members.get(0).self().address())))
                 .isInstanceOf(InvalidDataException.class)

@@ -111,7 +111,7 @@ final class CompactionTest {
             long last = append(member, 0, 10);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> member.log().compact(last + 1, List.of()))
-                    .withMessageContaining("up to " + (last + 1));
+                    .withMessageContaining("up to index " + (last + 1));
             assertThatIllegalArgumentException().isThrownBy(() -> member.log().compact(0, List.of()));
             assertThat(member.log().snapshot()).isEmpty();
         }

@@ -126,7 +126,7 @@ final class MachinesOfClientTest {
             Machine<String, Long> words = client.machine(WordCount.TYPE);
             assertThatExceptionOfType(OutcomeUnknownException.class)
                     .isThrownBy(() -> words.submit("?", Duration.ofSeconds(2)))
-                    .withMessageContaining("machine words could not carry out entry");
+                    .withMessageContaining("machine words failed to apply entry");
             assertThat(words.read("tree", Consistency.LOCAL)).isZero();
         }
     }

@@ -85,7 +85,7 @@ final class MachinesTest {
             MachineHaltedException halted =
                     (MachineHaltedException) failing.handle((r, e) -> e).join();
             assertThat(halted)
-                    .hasMessageContaining("machine words could not carry out entry " + halted.index())
+                    .hasMessageContaining("machine words failed to apply entry " + halted.index())
                     .hasRootCauseMessage("What is '?'?");
             assertThat(halted.mayHaveTakenEffect()).isTrue();
             assertThat(next).failsWithin(Duration.ofSeconds(30));

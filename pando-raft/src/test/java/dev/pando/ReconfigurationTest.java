@@ -174,7 +174,7 @@ final class ReconfigurationTest {
                 Raft.options().dataDir(dir.resolve("new")).replaces(id(lost)).joinTimeout(Duration.ofSeconds(2));
         assertThatThrownBy(() -> impatient.join(":0", via()))
                 .isInstanceOf(JoinException.class)
-                .hasMessageContaining("Member " + id(lost).brief() + ", which is to be replaced, answers");
+                .hasMessageContaining("Cannot replace member " + id(lost).brief() + ": it is still responding");
         assertThat(seed.roster().voters()).containsExactlyInAnyOrderElementsOf(peers(seed, second, lost));
 
         lost.close();

@@ -169,14 +169,14 @@ final class MembershipMutants {
                     "A change is taken for committed when any entry is, at the index where it once stood.",
                     RAFT.edit("runtime/membership/ConfigChangeQueue", """
                             if (!node.core().matches(appendedIndex, appendedTerm)) {
-                                return; // another leader has replaced it; the change of leader refuses it
+                                return; // another leader overwrote the entry; leaderChanged() rejects the request
                             }
                             """, ""),
-                    RAFT.edit("runtime/membership/ConfigChangeQueue", "List<Wish> lost = List.copyOf(waiting);", """
+                    RAFT.edit("runtime/membership/ConfigChangeQueue", "List<PendingChange> lost = List.copyOf(waiting);", """
                             if (appendedIndex != 0) {
                                 return;
                             }
-                            List<Wish> lost = List.copyOf(waiting);
+                            List<PendingChange> lost = List.copyOf(waiting);
                             """),
                     RAFT.edit(
                             "runtime/node/LeaderRequestRouter",
@@ -279,8 +279,8 @@ final class MembershipMutants {
                     "A change whose new voters don't catch up keeps all changes behind it waiting.",
                     RAFT.edit(
                             "runtime/membership/ConfigChangeQueue",
-                            "&& (!isPassing(refused.reason()) || isOutOfPatience(refused.reason()))) {",
-                            "&& !isPassing(refused.reason())) {")),
+                            "&& (!isTransient(refused.reason()) || hasCatchUpTimedOut(refused.reason()))) {",
+                            "&& !isTransient(refused.reason())) {")),
             Mutant.of(
                     "l1-learner-is-promoted-unheard",
                     "A learner is made a voter before it has answered: a wrong address takes the quorum away.",

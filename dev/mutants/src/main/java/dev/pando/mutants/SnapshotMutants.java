@@ -136,7 +136,7 @@ final class SnapshotMutants {
                     "A snapshot is taken for whole although there was no room for its last pieces.",
                     RAFT.edit("runtime/snapshot/SnapshotFetcher", """
                             if (open.received() < fetched.fileBytes()) {
-                                return; // there was no room for all of it
+                                return; // part of the snapshot did not fit on the disk
                             }
                             """, "")));
 }

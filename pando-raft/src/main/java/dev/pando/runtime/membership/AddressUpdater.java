@@ -7,19 +7,20 @@ import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.transport.Packet;
 
 /**
- * Where the cluster knows this member at another address than the one where it is now: asks the leader to note that, itself and
- * through others in turn, again and again until it has. Owned by the node's loop.
+ * Asks the leader to update this member's address when the configuration lists a different one. Retries until the
+ * update succeeds, alternating between asking the leader directly and through other members. Runs on the node's event
+ * loop.
  */
 public final class AddressUpdater {
     private final NodeContext node;
     private final MembershipLifecycle lifecycle;
     private final ProtocolLevelManager levels;
     private final LeaderRequests leaderRequests;
-    private boolean isAsking;
-    private int pauseTicks;
-    private String complaint = "";
+    private boolean isRequestInFlight;
+    private int backoffTicks;
+    private String lastRejection = "";
 
-    /** How often it has asked. */
+    /** The number of requests sent. */
     private int attempts;
 
     public AddressUpdater(
@@ -34,39 +35,39 @@ public final class AddressUpdater {
     }
 
     public void tick() {
-        if (isAsking || lifecycle.isWhereItIsKnown()) {
+        if (isRequestInFlight || lifecycle.isAddressCurrent()) {
             return;
         }
-        if (pauseTicks > 0) {
-            pauseTicks--;
+        if (backoffTicks > 0) {
+            backoffTicks--;
             return;
         }
-        isAsking = true;
+        isRequestInFlight = true;
         attempts++;
         Server here = new Server(node.self(), node.advertised());
         if (attempts % 2 == 1) {
             int highestLevel = levels.highest();
             leaderRequests.handle(
-                    new Packet.Join(node.nextRequestId(), here, false, null, highestLevel, false), this::answered);
+                    new Packet.Join(node.nextRequestId(), here, false, null, highestLevel, false), this::onResponse);
         } else {
-            // The leader may have moved too, and neither reach this member nor be reached: others know where it is.
-            leaderRequests.joinThroughAnybody(here, attempts / 2, this::answered);
+            // The leader may have moved too, so that neither can reach the other. Other members know its address.
+            leaderRequests.joinThroughAnybody(here, attempts / 2, this::onResponse);
         }
     }
 
-    private void answered(Packet answer) {
-        isAsking = false;
+    private void onResponse(Packet answer) {
+        isRequestInFlight = false;
         boolean isRefused = answer instanceof Packet.Refused refused && isRefused(refused.refusal());
-        pauseTicks = isRefused ? node.electionTicks() : node.electionTicks() / 4;
+        backoffTicks = isRefused ? node.electionTicks() : node.electionTicks() / 4;
     }
 
-    /** That nobody leads is no refusal. Each is logged once. */
+    /** Returns whether the update was rejected, as opposed to no leader being available. Logs each new reason once. */
     private boolean isRefused(Packet.Refusal refusal) {
         boolean isWait =
                 refusal.code() == Packet.Refusal.Code.NO_LEADER || refusal.code() == Packet.Refusal.Code.NOT_LEADER;
-        if (!isWait && !refusal.detail().equals(complaint)) {
-            complaint = refusal.detail();
-            node.log().warn("The new address {} is not noted yet: {}", node.advertised(), complaint);
+        if (!isWait && !refusal.detail().equals(lastRejection)) {
+            lastRejection = refusal.detail();
+            node.log().warn("The cluster has not yet accepted the new address {}: {}", node.advertised(), lastRejection);
         }
         return !isWait;
     }

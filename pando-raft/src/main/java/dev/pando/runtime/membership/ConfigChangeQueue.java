@@ -19,47 +19,48 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of the membership that this leader was asked for: one at a time, in order, each answered when it has
- * committed (§4.1), and a joint one when what follows it has (§4.3). Owned by the node's loop.
+ * Queues the membership changes requested from this leader and runs them one at a time, in order. A request completes
+ * when its configuration commits (§4.1) or, with joint consensus, when the final configuration commits (§4.3). Runs on
+ * the node's event loop.
  */
 public final class ConfigChangeQueue {
     private static final int MAX_WAITING = 1000;
 
-    /** How long a change may wait for new voters to catch up while others wait for it. */
-    private static final int PATIENCE_ELECTION_TIMEOUTS = 2;
+    /** How long a change may block the queue while it waits for new voters to catch up. */
+    private static final int CATCH_UP_ELECTION_TIMEOUTS = 2;
 
     private final NodeContext node;
     private final ProtocolLevelManager levels;
     private final IncarnationRegistry incarnations;
     private final PeerDialer dialer;
-    private final ArrayDeque<Wish> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PendingChange> waiting = new ArrayDeque<>();
 
-    /** The first of {@link #waiting} has been put to the rules, and they have not answered. */
-    private boolean asked;
+    /** Whether the head of {@link #waiting} has been submitted to the Raft core and awaits its response. */
+    private boolean submitted;
 
-    /** The rules said "not now": they are asked again when more has committed, or at the next tick. */
-    private boolean refusedForNow;
+    /** Whether the Raft core deferred the change. It is retried when the commit index advances, or at the next tick. */
+    private boolean deferred;
 
-    private long refusedAtCommitIndex;
+    private long deferredAtCommitIndex;
 
-    /** For how long the first of {@link #waiting} has not gone on for those whom it makes voters. */
+    /** How long the head of {@link #waiting} has been waiting for its new voters to catch up. */
     private long unreadyTicks;
 
-    /** The first of {@link #waiting} is in the log at this index; 0 if not. It commits in this leader's term or never. */
+    /** The log index of the head of {@link #waiting}; 0 if not appended. It commits in this leader's term or never. */
     private long appendedIndex;
 
     private long appendedTerm;
 
-    /** That entry is C_old,new: the change is complete with C_new, which the rules append by themselves. */
+    /** Whether that entry is C_old,new. If so, the change completes with C_new, which the Raft core appends itself. */
     private boolean isAppendedJoint;
 
     /**
-     * A change that somebody waits for.
+     * A pending membership change.
      *
-     * @param join null if it is no request to join
-     * @param done makes the answer, from the index of the configuration that has committed
+     * @param join null unless this is a join request
+     * @param done builds the response from the index of the committed configuration
      */
-    private record Wish(
+    private record PendingChange(
             long requestId,
             Reconfiguration change,
             Packet.@Nullable Join join,
@@ -79,7 +80,7 @@ public final class ConfigChangeQueue {
     }
 
     public void join(Packet.Join join, Consumer<Packet> reply) {
-        add(new Wish(
+        add(new PendingChange(
                 join.requestId(),
                 admission(join),
                 join,
@@ -87,7 +88,9 @@ public final class ConfigChangeQueue {
                 reply));
     }
 
-    /** Whoever is replaced goes first, so that its address is free: of several voters this changes one. */
+    /**
+     * Builds the change for a join. A replaced member is removed first to free its address; at most one voter changes.
+     */
     private static Reconfiguration admission(Packet.Join join) {
         Change addition =
                 join.isReplica() ? new Change.AddReplica(join.server()) : new Change.AddLearner(join.server());
@@ -98,7 +101,7 @@ public final class ConfigChangeQueue {
     }
 
     public void reconfigure(Packet.Reconfigure reconfigure, Consumer<Packet> reply) {
-        add(new Wish(
+        add(new PendingChange(
                 reconfigure.requestId(),
                 reconfigure.reconfiguration(),
                 null,
@@ -106,23 +109,23 @@ public final class ConfigChangeQueue {
                 reply));
     }
 
-    /** Something may have committed, or become possible. */
+    /** Advances the queue. Called when a change may have committed or become possible. */
     public void proceed() {
         answerCommitted();
-        Wish first = waiting.peek();
-        boolean isTime = !refusedForNow || node.commitIndex() > refusedAtCommitIndex;
-        if (first != null && appendedIndex == 0 && !asked && isTime && node.leads()) {
-            put(first);
+        PendingChange first = waiting.peek();
+        boolean isTime = !deferred || node.commitIndex() > deferredAtCommitIndex;
+        if (first != null && appendedIndex == 0 && !submitted && isTime && node.leads()) {
+            submit(first);
         }
     }
 
     private void answerCommitted() {
-        Wish first = waiting.peek();
+        PendingChange first = waiting.peek();
         if (first == null || appendedIndex == 0 || node.commitIndex() < appendedIndex) {
             return;
         }
         if (!node.core().matches(appendedIndex, appendedTerm)) {
-            return; // another leader has replaced it; the change of leader refuses it
+            return; // another leader overwrote the entry; leaderChanged() rejects the request
         }
         ConfigurationAt committed = node.core().committedConfiguration();
         if (isAppendedJoint && committed.configuration().isJoint()) {
@@ -135,34 +138,34 @@ public final class ConfigChangeQueue {
     }
 
     public void tick() {
-        refusedForNow = false;
+        deferred = false;
         unreadyTicks++;
         proceed();
     }
 
     /**
-     * What was not committed may be, or not: whoever asked asks again. But a leader that was removed steps down as that
-     * is committed, and has still to say so.
+     * Rejects all pending requests. Their changes may or may not commit, and the callers retry. Committed changes are
+     * acknowledged first, because a leader that removes itself steps down as soon as the removal commits.
      */
     public void leaderChanged() {
         answerCommitted();
-        List<Wish> lost = List.copyOf(waiting);
+        List<PendingChange> lost = List.copyOf(waiting);
         waiting.clear();
-        asked = false;
+        submitted = false;
         appendedIndex = 0;
-        lost.forEach(wish -> wish.refuse(node.refusals().noLeader()));
+        lost.forEach(pending -> pending.refuse(node.refusals().noLeader()));
     }
 
-    private void add(Wish wish) {
+    private void add(PendingChange pending) {
         if (waiting.size() == MAX_WAITING) {
-            wish.refuse(new Packet.Refusal(
-                    Packet.Refusal.Code.BUSY, null, "Too many changes of the membership are waiting; ask again."));
+            pending.refuse(new Packet.Refusal(
+                    Packet.Refusal.Code.BUSY, null, "Too many membership changes are pending; retry later."));
             return;
         }
         if (waiting.isEmpty()) {
             unreadyTicks = 0;
         }
-        waiting.add(wish);
+        waiting.add(pending);
         proceed();
     }
 
@@ -171,46 +174,46 @@ public final class ConfigChangeQueue {
         unreadyTicks = 0;
     }
 
-    private void put(Wish wish) {
-        Packet.Join join = wish.join();
+    private void submit(PendingChange pending) {
+        Packet.Join join = pending.join();
         if (join != null && hasMoved(join.server())) {
-            readdress(wish, join.server());
+            readdress(pending, join.server());
             return;
         }
         Packet.Refusal refusal = join == null ? null : refusal(join);
         if (refusal != null) {
-            refuseFirst(wish, refusal);
+            refuseFirst(pending, refusal);
             return;
         }
-        asked = true;
-        refusedForNow = false;
-        node.ask(id -> new Event.Reconfigure(id, wish.change()), outcome -> answered(wish, outcome));
+        submitted = true;
+        deferred = false;
+        node.ask(id -> new Event.Reconfigure(id, pending.change()), outcome -> onOutcome(pending, outcome));
     }
 
-    /** Why a server can't be let in, whatever the rules say; null if it can. */
+    /** Checks the conditions for joining that the Raft core does not check. Returns the rejection, or null. */
     private Packet.@Nullable Refusal refusal(Packet.Join join) {
         int level = levels.now();
-        if (join.highestLevel() < level) { // whom it has asked may not have heard of the level
+        if (join.highestLevel() < level) { // the member that it contacted may not know the current level
             boolean isFinal = join.highestLevel() < levels.committed();
             return new Packet.Refusal(
                     isFinal ? Packet.Refusal.Code.INVALID : Packet.Refusal.Code.BUSY,
                     null,
-                    "The cluster has reached protocol level " + level + ", and member "
-                            + join.server().id().brief() + " knows level " + join.highestLevel()
-                            + " at most: run a newer version of Pando there, which is not held back"
+                    "The cluster has reached protocol level " + level + ", but member "
+                            + join.server().id().brief() + " supports at most level " + join.highestLevel()
+                            + ". Upgrade Pando on that member, or raise its protocol level limit"
                             + " (maxProtocolLevel).");
         }
         MemberId replaced = join.replaced();
-        return replaced == null ? null : notLost(replaced);
+        return replaced == null ? null : checkReplaceable(replaced);
     }
 
-    private void refuseFirst(Wish wish, Packet.Refusal refusal) {
+    private void refuseFirst(PendingChange pending, Packet.Refusal refusal) {
         takeFirst();
-        wish.refuse(refusal);
+        pending.refuse(refusal);
         proceed();
     }
 
-    /** Whether it belongs to the cluster, which knows it at another address. */
+    /** Returns whether the server is in the configuration with a different address. */
     private boolean hasMoved(Server server) {
         return node.configuration()
                 .server(server.id())
@@ -218,101 +221,105 @@ public final class ConfigChangeQueue {
                 .isPresent();
     }
 
-    /** Whoever says that a member has moved may be wrong: it has to answer there, and nobody at the address it had. */
-    private void readdress(Wish wish, Server moved) {
-        asked = true;
-        refusedForNow = false;
+    /**
+     * Verifies an address change before proposing it, because the request may be wrong. The member must respond at the
+     * new address, and no other process may be running as that member at the old one.
+     */
+    private void readdress(PendingChange pending, Server moved) {
+        submitted = true;
+        deferred = false;
         dialer.probe(moved, answer -> {
-            if (!isFirst(wish)) {
+            if (!isFirst(pending)) {
                 return;
             }
             Long incarnation = answer.incarnation();
             if (incarnation == null) {
-                asked = false;
-                refuseFirst(wish, isNotThere(moved, answer.detail()));
+                submitted = false;
+                refuseFirst(pending, unreachable(moved, answer.detail()));
             } else if (incarnations.isAnother(moved.id(), incarnation)) {
-                asked = false;
-                refuseFirst(wish, isElsewhereToo(moved));
+                submitted = false;
+                refuseFirst(pending, duplicateProcess(moved));
             } else {
-                node.ask(id -> new Event.Readdress(id, moved), outcome -> answered(wish, outcome));
+                node.ask(id -> new Event.Readdress(id, moved), outcome -> onOutcome(pending, outcome));
             }
         });
     }
 
-    private static Packet.Refusal isNotThere(Server moved, String detail) {
+    private static Packet.Refusal unreachable(Server moved, String detail) {
         return new Packet.Refusal(
                 Packet.Refusal.Code.BUSY,
                 null,
-                "The leader does not reach member " + moved.id().brief() + " at " + moved.address() + ": " + detail);
+                "The leader cannot reach member " + moved.id().brief() + " at " + moved.address() + ": " + detail);
     }
 
-    private static Packet.Refusal isElsewhereToo(Server moved) {
+    private static Packet.Refusal duplicateProcess(Server moved) {
         return new Packet.Refusal(
                 Packet.Refusal.Code.BUSY,
                 null,
-                "Another process is member " + moved.id().brief()
-                        + " as well, at the address it had: a data directory must not be used twice, nor copied.");
+                "Another process is running as member " + moved.id().brief()
+                        + " at its previous address. A data directory must not be used twice or copied.");
     }
 
     @SuppressWarnings("ReferenceEquality") // the same request, not an equal one
-    private boolean isFirst(Wish wish) {
-        return waiting.peek() == wish;
+    private boolean isFirst(PendingChange pending) {
+        return waiting.peek() == pending;
     }
 
-    /** Why nobody may take this one's place, null if somebody may, or has already. */
-    private Packet.@Nullable Refusal notLost(MemberId replaced) {
+    /** Returns why the member cannot be replaced, or null if it can be or already has been. */
+    private Packet.@Nullable Refusal checkReplaceable(MemberId replaced) {
         if (node.mayBeThere(replaced)) {
             return new Packet.Refusal(
                     Packet.Refusal.Code.BUSY,
                     null,
-                    "Member " + replaced.brief() + ", which is to be replaced, answers: only one that is lost is"
-                            + " replaced. Is it the right one? Have it leave, and join without replacing it.");
+                    "Cannot replace member " + replaced.brief() + ": it is still responding, and only a lost member"
+                            + " can be replaced. Check the member id, or have that member leave and then join"
+                            + " without replacing it.");
         }
         if (node.configuration().contains(replaced) || node.core().wasRemoved(replaced)) {
             return null;
         }
-        boolean isGoing = node.core().committedConfiguration().configuration().contains(replaced);
-        return isGoing
+        boolean isBeingRemoved = node.core().committedConfiguration().configuration().contains(replaced);
+        return isBeingRemoved
                 ? new Packet.Refusal(
                         Packet.Refusal.Code.BUSY,
                         null,
-                        "Member " + replaced.brief() + " is being removed, which is not committed yet; ask again.")
+                        "The removal of member " + replaced.brief() + " is not committed yet; retry later.")
                 : new Packet.Refusal(
                         Packet.Refusal.Code.INVALID,
                         null,
-                        "There is no member " + replaced.brief() + " that could be replaced.");
+                        "Cannot replace member " + replaced.brief() + ": there is no such member.");
     }
 
-    private void answered(Wish wish, Outcome outcome) {
-        if (!isFirst(wish)) {
+    private void onOutcome(PendingChange pending, Outcome outcome) {
+        if (!isFirst(pending)) {
             return;
         }
-        asked = false;
+        submitted = false;
         if (outcome instanceof Outcome.Reconfiguring reconfiguring) {
             appendedIndex = reconfiguring.index();
             appendedTerm = reconfiguring.term();
             isAppendedJoint = reconfiguring.isJoint();
             proceed();
         } else if (outcome instanceof Outcome.Refused refused
-                && (!isPassing(refused.reason()) || isOutOfPatience(refused.reason()))) {
+                && (!isTransient(refused.reason()) || hasCatchUpTimedOut(refused.reason()))) {
             takeFirst();
-            wish.refuse(node.refusals().refusal(refused));
+            pending.refuse(node.refusals().refusal(refused));
             proceed();
         } else {
-            refusedForNow = true;
-            refusedAtCommitIndex = node.commitIndex();
+            deferred = true;
+            deferredAtCommitIndex = node.commitIndex();
         }
     }
 
-    /** Whoever has not caught up is not to keep all others waiting; whoever asked asks again. */
-    private boolean isOutOfPatience(Outcome.Reason reason) {
+    /** Returns whether to reject the change, so that a lagging member does not block the queue. The caller retries. */
+    private boolean hasCatchUpTimedOut(Outcome.Reason reason) {
         if (reason != Outcome.Reason.NOT_READY) {
             unreadyTicks = 0;
         }
-        return unreadyTicks > (long) PATIENCE_ELECTION_TIMEOUTS * node.electionTicks();
+        return unreadyTicks > (long) CATCH_UP_ELECTION_TIMEOUTS * node.electionTicks();
     }
 
-    private static boolean isPassing(Outcome.@Nullable Reason reason) {
+    private static boolean isTransient(Outcome.@Nullable Reason reason) {
         return reason == Outcome.Reason.NOT_READY
                 || reason == Outcome.Reason.CHANGE_PENDING
                 || reason == Outcome.Reason.TRANSFERRING;

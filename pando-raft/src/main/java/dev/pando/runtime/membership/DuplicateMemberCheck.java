@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What a member asks before it takes part at another address than the one where its cluster knows it. At that one: a process
- * that is there, and is the same member, has the data of which this is a copy; two that vote under one id could elect two leaders.
- * And at those where it was told to find others of its cluster: if another one is there, it was given the wrong data. Owned by
- * the node's loop.
+ * Checks that a member may start at an address other than the one that its cluster knows.
+ *
+ * <p>It first probes the previous address. If the same member is running there, this data directory is a copy, and two
+ * processes voting under one id could elect two leaders. It then probes the addresses that were given for finding the
+ * cluster. If a different cluster responds, the member was started with the wrong data directory.
+ *
+ * <p>Runs on the node's event loop.
  */
 public final class DuplicateMemberCheck {
-    /** How often it asks, within an election timeout, somebody who is only starting. */
+    /** The number of probes, spread over one election timeout, sent to a process that is still starting. */
     private static final int ATTEMPTS = 10;
 
     private final EventLoop loop;
@@ -27,12 +30,14 @@ public final class DuplicateMemberCheck {
     private final long electionTimeoutNanos;
     private int attempts;
 
-    /** How many hints have not been heard from. */
+    /** The number of hint addresses whose probe has not finished. */
     private int openHints;
 
     /**
-     * @param address the former one
-     * @param hints where others of its cluster should be, and nobody of another one
+     * Creates a check; {@link #ask} starts it.
+     *
+     * @param address the member's previous address
+     * @param hints addresses at which members of this cluster, and of no other, are expected
      */
     public DuplicateMemberCheck(
             EventLoop loop,
@@ -52,12 +57,12 @@ public final class DuplicateMemberCheck {
     }
 
     /**
-     * Asks. To be called on the loop, which hears the answer.
+     * Starts the check. Must be called on the event loop, where the callbacks also run.
      *
-     * @param isFree the member may take part
-     * @param isWrong another process is this member, or where it was told to find its cluster is another one
+     * @param isFree called if the member may take part in the cluster
+     * @param isWrong called if another process is running as this member, or a hint address belongs to another cluster
      */
-    public void ask(Runnable isFree, Consumer<InvalidDataException> isWrong) {
+    public void ask(Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
         attempts++;
         new AddressProbe(
                 loop,
@@ -67,49 +72,51 @@ public final class DuplicateMemberCheck {
                 address,
                 incarnation,
                 electionTimeoutNanos,
-                answer -> answered(answer, isFree, isWrong));
+                answer -> answered(answer, onSuccess, onConflict));
     }
 
-    private void answered(AddressProbe.Answer answer, Runnable isFree, Consumer<InvalidDataException> isWrong) {
+    private void answered(AddressProbe.Answer answer, Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
         Long there = answer.incarnation();
         if (there != null && there != incarnation) {
-            isWrong.accept(isUsedTwice());
+            onConflict.accept(isUsedTwice());
         } else if (answer.isOnlyStarting() && attempts < ATTEMPTS) {
-            loop.schedule(electionTimeoutNanos / ATTEMPTS, () -> ask(isFree, isWrong));
+            loop.schedule(electionTimeoutNanos / ATTEMPTS, () -> ask(onSuccess, onConflict));
         } else {
-            askHints(isFree, isWrong);
+            probeHints(onSuccess, onConflict);
         }
     }
 
-    /** All at once. Who is told to find its cluster where another one is has the wrong data. */
-    private void askHints(Runnable isFree, Consumer<InvalidDataException> isWrong) {
+    /**
+     * Probes all hint addresses in parallel. Finding another cluster means that the data directory is the wrong one.
+     */
+    private void probeHints(Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
         openHints = hints.size();
         if (openHints == 0) {
-            isFree.run();
+            onSuccess.run();
         }
         for (String hint : hints) {
             new AddressProbe(loop, transport, self.cluster(), null, hint, incarnation, electionTimeoutNanos, answer -> {
                 if (answer.isOtherCluster()) {
-                    isWrong.accept(isOfAnotherCluster(hint, answer.detail()));
-                    return; // the others are waited for in vain
+                    onConflict.accept(isOfAnotherCluster(hint, answer.detail()));
+                    return; // openHints never reaches 0, so the check cannot succeed
                 }
                 openHints--;
                 if (openHints == 0) {
-                    isFree.run();
+                    onSuccess.run();
                 }
             });
         }
     }
 
     private InvalidDataException isOfAnotherCluster(String hint, String detail) {
-        return new InvalidDataException("The data is member " + self.member() + "'s, of cluster " + self.cluster()
-                + ", and at " + hint + " is another cluster: " + detail
-                + " To enter that one, join with an empty directory.");
+        return new InvalidDataException("The data directory belongs to member " + self.member() + " of cluster "
+                + self.cluster() + ", but " + hint + " belongs to another cluster: " + detail
+                + " To enter that cluster, join with an empty directory.");
     }
 
     private InvalidDataException isUsedTwice() {
-        return new InvalidDataException("Member " + self.member() + " runs at " + address
-                + ", and this would be a second process of it: a data directory must not be used twice, nor copied. To move"
-                + " the member, stop it there first. For another member, join with an empty directory.");
+        return new InvalidDataException("Member " + self.member() + " is already running at " + address
+                + ". A data directory must not be used twice or copied. To move the member, stop it there first."
+                + " To add another member, join with an empty directory.");
     }
 }

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a cluster to let this member in: each known address in turn, the leader's first where one is named, again and
- * again until the member belongs to the cluster or is closed. Saying it twice does no harm. Owned by the node's loop.
+ * Sends join requests until this member belongs to the cluster or is closed. Tries each known address in turn, and the
+ * leader's address first when a response names it. Duplicate requests are harmless. Runs on the node's event loop.
  */
 final class JoinProcedure {
     private final NodeContext node;
@@ -32,11 +32,11 @@ final class JoinProcedure {
     private final PeerDialer dialer;
     private final Admission admission;
 
-    /** Whom to ask next; when it is empty, all of them once more. */
+    /** The addresses left to try in this round. Refilled when empty. */
     private final ArrayDeque<String> next = new ArrayDeque<>();
 
-    /** What each address said last. Read by any thread. */
-    private final Map<String, String> complaints = Collections.synchronizedMap(new LinkedHashMap<>());
+    /** The latest status or error from each address. Read by any thread. */
+    private final Map<String, String> lastErrors = Collections.synchronizedMap(new LinkedHashMap<>());
 
     private @Nullable Attempt attempt;
     private final Backoff backoff;
@@ -60,10 +60,10 @@ final class JoinProcedure {
 
     void begin() {
         next.addAll(admission.via());
-        askFirst();
+        tryFirst();
     }
 
-    /** The member belongs to the cluster, or is closed. */
+    /** Stops sending requests, because the member has joined or is closed. */
     void end() {
         done = true;
         if (attempt != null) {
@@ -71,30 +71,30 @@ final class JoinProcedure {
         }
     }
 
-    /** What every address said last. Called by any thread. */
-    String complaints() {
-        synchronized (complaints) {
-            return complaints.isEmpty()
-                    ? "Nobody answered."
-                    : complaints.entrySet().stream()
+    /** Describes the latest status or error from each address. Called by any thread. */
+    String lastErrors() {
+        synchronized (lastErrors) {
+            return lastErrors.isEmpty()
+                    ? "No member responded."
+                    : lastErrors.entrySet().stream()
                             .map(e -> e.getKey() + ": " + e.getValue())
                             .collect(Collectors.joining(" "));
         }
     }
 
-    private void askNext() {
+    private void tryNext() {
         if (done || lifecycle.hasJoined()) {
             return;
         }
         if (next.isEmpty()) {
             next.addAll(admission.via());
-            node.loop().schedule(backoff.nextDelayNanos(), this::askFirst);
+            node.loop().schedule(backoff.nextDelayNanos(), this::tryFirst);
         } else {
-            askFirst();
+            tryFirst();
         }
     }
 
-    private void askFirst() {
+    private void tryFirst() {
         String address = next.poll();
         if (done || address == null) {
             return;
@@ -104,20 +104,20 @@ final class JoinProcedure {
     }
 
     private void failed(String address, String detail, @Nullable String leader) {
-        if (!detail.equals(complaints.put(address, detail))) {
-            node.log().warn("Joining through {}: {}", address, detail);
+        if (!detail.equals(lastErrors.put(address, detail))) {
+            node.log().warn("Could not join through {}: {}", address, detail);
         }
         if (leader != null && !leader.equals(address) && !next.contains(leader)) {
             next.addFirst(leader);
         }
-        askNext();
+        tryNext();
     }
 
-    /** One address asked once. */
+    /** One join attempt at one address. */
     private final class Attempt implements ConnectionHandler {
         private final String address;
         private @Nullable Connection connection;
-        private EventLoop.@Nullable Timer patience;
+        private EventLoop.@Nullable Timer timeout;
         private boolean over;
 
         Attempt(String address) {
@@ -125,16 +125,16 @@ final class JoinProcedure {
         }
 
         void begin() {
-            // No member yet, but one that has to agree with the others on its options.
+            // This node is not a member yet, but its options must already match the cluster's.
             connection = dialer.connect(address, dialer.hello(null, null), this);
-            patience = node.loop()
-                    .schedule(node.electionTimeoutNanos() * 10, () -> fail("It did not answer in time.", null));
+            timeout = node.loop()
+                    .schedule(node.electionTimeoutNanos() * 10, () -> fail("The join request timed out.", null));
         }
 
         void end() {
             over = true;
-            if (patience != null) {
-                patience.cancel();
+            if (timeout != null) {
+                timeout.cancel();
             }
             if (connection != null) {
                 connection.close();
@@ -154,10 +154,10 @@ final class JoinProcedure {
                 return;
             }
             if (welcome.cluster().equals(ClusterId.UNKNOWN)) {
-                fail("It belongs to no cluster itself.", null);
+                fail("The node at this address does not belong to a cluster yet.", null);
                 return;
             }
-            // Known before the request is sent, so that the leader's connection is welcome.
+            // Record the cluster id before sending the request, so that the leader's connection is accepted.
             parts.identity()
                     .becomePartOf(
                             welcome.cluster(),
@@ -183,10 +183,10 @@ final class JoinProcedure {
         @Override
         public void received(Connection from, long group, Packet packet) {
             if (packet instanceof Packet.Joining) {
-                // The leader promotes this member by itself; if it can't, for long, ask again.
-                complaints.put(address, "It let this member in, which has not caught up yet.");
+                // The leader promotes this member automatically. Retry if that takes too long.
+                lastErrors.put(address, "The cluster accepted this member, but it has not caught up yet.");
                 end();
-                node.loop().schedule(node.electionTimeoutNanos() * 10, JoinProcedure.this::askNext);
+                node.loop().schedule(node.electionTimeoutNanos() * 10, JoinProcedure.this::tryNext);
             } else if (packet instanceof Packet.Refused refused) {
                 Packet.Refusal refusal = refused.refusal();
                 if (refusal.code() == Packet.Refusal.Code.INVALID) {

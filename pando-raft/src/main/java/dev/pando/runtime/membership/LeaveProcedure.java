@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member leaves: its own appends are finished, leadership is handed over, the removal is committed, asked for again
- * and again until then. Owned by the node's loop.
+ * Removes this member from its cluster gracefully: waits for its own appends to finish, transfers leadership, and then
+ * requests its removal, retrying until the removal commits. Runs on the node's event loop.
  */
 final class LeaveProcedure {
     private final NodeContext node;
@@ -24,30 +24,30 @@ final class LeaveProcedure {
     private final LeaderRequests leaderRequests;
     private final CompletableFuture<Void> future = new CompletableFuture<>();
 
-    /** Gives up then. */
+    /** The tick after which the procedure times out. */
     private final long untilTick;
 
     private long now;
     private boolean drained;
-    private boolean asking;
+    private boolean isRequestInFlight;
     private boolean over;
 
-    /** Leadership is not handed over for ever: a leader can remove itself too (§4.2.2). */
+    /** Limits the time spent on leadership transfer. After that, the leader removes itself (§4.2.2). */
     private int transferTicksLeft;
 
-    private @Nullable String lastTrouble;
+    private @Nullable String lastRejection;
 
     LeaveProcedure(
             NodeContext node,
             MembershipLifecycle lifecycle,
             MemberSession ownSession,
             LeaderRequests leaderRequests,
-            long patienceTicks) {
+            long timeoutTicks) {
         this.node = node;
         this.lifecycle = lifecycle;
         this.ownSession = ownSession;
         this.leaderRequests = leaderRequests;
-        this.untilTick = patienceTicks;
+        this.untilTick = timeoutTicks;
         this.transferTicksLeft = 2 * node.electionTicks();
     }
 
@@ -61,20 +61,21 @@ final class LeaveProcedure {
             return;
         }
         if (now > untilTick) {
-            fail(new OutcomeUnknownException("The member could not leave in time; it goes on trying to be a member. "
-                    + (lastTrouble == null ? "Its own appends were not finished." : lastTrouble) + " Call it again."));
+            fail(new OutcomeUnknownException("Timed out leaving the cluster; the member keeps running. "
+                    + (lastRejection == null ? "Its own appends had not finished." : lastRejection)
+                    + " Retry the request to leave."));
             return;
         }
         proceed();
     }
 
-    /** Its removal has committed. */
+    /** Ends the procedure because the removal has committed. */
     void removed() {
         over = true;
     }
 
     void proceed() {
-        if (over || asking) {
+        if (over || isRequestInFlight) {
             return;
         }
         if (!drained && !ownSession.isIdle()) {
@@ -84,7 +85,8 @@ final class LeaveProcedure {
         if (node.configuration().voters().size() == 1 && node.configuration().isLastingVoter(node.self())) {
             fail(
                     new NotDoneException(
-                            "This is the last voter of its cluster: it can be closed, but not leave, since the log would be lost."));
+                            "The last voter cannot leave its cluster, because the log would be lost."
+                                    + " Stop it instead."));
             return;
         }
         if (node.leads() && transferTicksLeft > 0) {
@@ -93,14 +95,14 @@ final class LeaveProcedure {
             }
             return;
         }
-        asking = true;
+        isRequestInFlight = true;
         lifecycle.asksToLeave();
         Reconfiguration removal = Reconfiguration.of(new Change.Remove(node.self()));
-        leaderRequests.handle(new Packet.Reconfigure(node.nextRequestId(), removal, false), this::answered);
+        leaderRequests.handle(new Packet.Reconfigure(node.nextRequestId(), removal, false), this::onResponse);
     }
 
-    private void answered(Packet answer) {
-        asking = false;
+    private void onResponse(Packet answer) {
+        isRequestInFlight = false;
         if (over) {
             return;
         }
@@ -108,15 +110,15 @@ final class LeaveProcedure {
             over = true;
             lifecycle.left();
         } else if (answer instanceof Packet.Refused refused) {
-            lastTrouble = refused.refusal().detail();
+            lastRejection = refused.refusal().detail();
             if (refused.refusal().code() == Packet.Refusal.Code.INVALID) {
-                fail(new NotDoneException("The member can't leave: " + lastTrouble));
+                fail(new NotDoneException("The member can't leave: " + lastRejection));
             }
         }
     }
 
     private void fail(RaftException cause) {
         over = true;
-        lifecycle.departureFailed(this, cause);
+        lifecycle.leaveFailed(this, cause);
     }
 }

@@ -17,10 +17,13 @@ import dev.pando.storage.directory.Admission;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** How this member comes into its cluster, whether it belongs to it, and how it goes. Owned by the node's loop. */
+/**
+ * Tracks this member's membership: joining the cluster, belonging to it, and leaving or being removed. Runs on the
+ * node's event loop.
+ */
 public final class MembershipLifecycle {
 
-    /** For so many election timeouts a member whose removal is committed may get no nearer to applying it. */
+    /** How long a member whose removal is committed may make no progress applying the log before it stops anyway. */
     private static final int STUCK_ELECTION_TIMEOUTS = 10;
 
     private final NodeContext node;
@@ -31,13 +34,15 @@ public final class MembershipLifecycle {
     private final PeerDialer dialer;
     private final NodeResources parts;
     private volatile @Nullable JoinProcedure joiner;
-    private @Nullable LeaveProcedure departure;
-    private @Nullable ShutdownHandover retirement;
+    private @Nullable LeaveProcedure leaving;
+    private @Nullable ShutdownHandover handover;
 
-    /** The latest configuration that was applied with this member in it; 0 before the first. */
+    /** The index of the latest applied configuration that contains this member; 0 before the first. */
     private long sinceIndex;
 
-    /** Once its removal is committed: what was applied at the last tick, and for how many that has been so. */
+    /**
+     * The applied index at the last tick, tracked once the removal is committed. The next field counts stalled ticks.
+     */
     private long appliedAtLastTick;
 
     private int stuckTicks;
@@ -65,102 +70,104 @@ public final class MembershipLifecycle {
     }
 
     public void tick() {
-        if (departure != null) {
-            departure.tick();
+        if (leaving != null) {
+            leaving.tick();
         }
-        if (retirement != null) {
-            retirement.tick();
+        if (handover != null) {
+            handover.tick();
         }
         if (node.core().wasRemoved(self()) && !node.configuration().contains(self())) {
-            goIfStuck();
+            stopIfStuck();
         }
     }
 
-    // ---- coming ----
+    // ---- joining ----
 
-    /** Asks to be let in, until it is. */
+    /** Sends join requests until the member has joined. */
     public void join(Admission admission) {
-        JoinProcedure asking = new JoinProcedure(node, parts, this, levels, dialer, admission);
-        joiner = asking;
-        asking.begin();
+        JoinProcedure procedure = new JoinProcedure(node, parts, this, levels, dialer, admission);
+        joiner = procedure;
+        procedure.begin();
     }
 
     void joinRefused(String detail) {
-        parts.voting().completeExceptionally(new JoinException("The member was refused. " + detail));
+        parts.voting().completeExceptionally(new JoinException("The cluster refused the join request. " + detail));
     }
 
-    /** What the joiner was told so far; empty where there is none. Called by any thread. */
+    /** Describes the responses to the join requests so far; empty if none were sent. Called by any thread. */
     public String joinComplaints() {
-        JoinProcedure asking = joiner;
-        return asking == null ? "" : asking.complaints();
+        JoinProcedure procedure = joiner;
+        return procedure == null ? "" : procedure.lastErrors();
     }
 
     private void endJoining() {
-        JoinProcedure asking = joiner;
-        if (asking != null) {
-            asking.end();
+        JoinProcedure procedure = joiner;
+        if (procedure != null) {
+            procedure.end();
         }
     }
 
-    // ---- belonging ----
+    // ---- membership ----
 
-    /** It is committed, and all before it was applied. */
+    /** Handles a committed configuration. All earlier entries have been applied. */
     public void applied(long index, Configuration configuration) {
         if (configuration.contains(self())) {
             sinceIndex = index;
             if (isSettledIn(configuration)) {
-                if (isKnownHereBy(configuration)) {
+                if (hasCurrentAddress(configuration)) {
                     endJoining();
                 }
                 parts.voting().complete(null);
             }
         } else if (sinceIndex != 0 && !node.configuration().contains(self())) {
-            // Committed, and newer than the one that it was in (D6).
+            // This configuration is committed, and is newer than the one that contained this member.
             removed();
         }
     }
 
-    /** Whether this member is what it stays by itself: a voter or a read replica. */
+    /** Returns whether this member has its final role: voter or read replica. */
     private boolean isSettledIn(Configuration configuration) {
         return configuration.isVoter(self()) || configuration.isReplica(self());
     }
 
-    /** Whether nobody has to be asked to let this member in, by what is committed. */
+    /** Returns whether the committed configuration shows that no further join request is needed. */
     boolean hasJoined() {
         Configuration committed = node.core().committedConfiguration().configuration();
-        return isSettledIn(committed) && isKnownHereBy(committed);
+        return isSettledIn(committed) && hasCurrentAddress(committed);
     }
 
-    /** Whether this member is where its cluster takes it to be, as far as that takes it to be anywhere. */
-    boolean isWhereItIsKnown() {
+    /** Returns whether the configuration lists this member's current address, or does not list the member at all. */
+    boolean isAddressCurrent() {
         Configuration configuration = node.configuration();
-        return !configuration.contains(self()) || isKnownHereBy(configuration);
+        return !configuration.contains(self()) || hasCurrentAddress(configuration);
     }
 
-    private boolean isKnownHereBy(Configuration configuration) {
+    private boolean hasCurrentAddress(Configuration configuration) {
         return configuration
                 .server(self())
                 .filter(server -> server.address().equals(node.advertised()))
                 .isPresent();
     }
 
-    // ---- going ----
+    // ---- leaving ----
 
     public CompletableFuture<Void> leave() {
-        LeaveProcedure underWay = departure;
-        if (underWay != null) {
-            return underWay.future();
+        LeaveProcedure inProgress = leaving;
+        if (inProgress != null) {
+            return inProgress.future();
         }
         LeaveProcedure begun =
                 new LeaveProcedure(node, this, ownSession, leaderRequests, parts.joinTimeoutMs() / node.tickMs());
-        departure = begun;
+        leaving = begun;
         hasAskedToLeave = false;
         ownSession.refuseMore("The member is leaving its cluster.");
         begun.proceed();
         return begun.future();
     }
 
-    /** Its removal is about to be asked for: whether that is done may not be heard any more. */
+    /**
+     * Records that the removal is about to be requested. From here on, it may commit without this member learning so.
+     */
     void asksToLeave() {
         hasAskedToLeave = true;
     }
@@ -173,28 +180,31 @@ public final class MembershipLifecycle {
         return hasLeft;
     }
 
-    void departureFailed(LeaveProcedure failed, RaftException cause) {
-        departure = null;
+    void leaveFailed(LeaveProcedure failed, RaftException cause) {
+        leaving = null;
         ownSession.takeMore();
         parts.callbackLoop().execute(() -> failed.future().completeExceptionally(cause));
     }
 
-    /** The removal that this member asked for has committed. Whoever asked hears of it before the member stops. */
+    /** Handles the commit of a removal that this member requested. Notifies the caller before the member stops. */
     void left() {
         if (hasLeft) {
             return;
         }
         hasLeft = true;
         parts.identity().removed();
-        CompletableFuture<Void> future = departure == null ? new CompletableFuture<>() : departure.future();
+        CompletableFuture<Void> future = leaving == null ? new CompletableFuture<>() : leaving.future();
         parts.callbackLoop().execute(() -> {
             future.complete(null);
             node.loop().execute(() -> node.stop(null));
         });
     }
 
-    /** It goes when it has applied its removal. But it may wait for something damaged, and nobody sends it anything any more. */
-    private void goIfStuck() {
+    /**
+     * Stops a removed member that cannot apply its removal. It may be waiting for corrupt data to be repaired, and no
+     * other member sends it anything any more.
+     */
+    private void stopIfStuck() {
         stuckTicks = node.appliedIndex() == appliedAtLastTick ? stuckTicks + 1 : 0;
         appliedAtLastTick = node.appliedIndex();
         if (stuckTicks > STUCK_ELECTION_TIMEOUTS * node.electionTicks() && !node.isStopped()) {
@@ -202,28 +212,30 @@ public final class MembershipLifecycle {
         }
     }
 
-    /** It does not belong to its cluster any more, for good. */
+    /** Stops the member because it has been removed from its cluster permanently. */
     public void removed() {
-        if (departure != null) {
-            departure.removed();
+        if (leaving != null) {
+            leaving.removed();
             left();
             return;
         }
         parts.identity().removed();
         node.stop(
-                new RemovedException("Member " + self() + " was removed from its cluster. Its data can't be used again:"
-                        + " join as a new member, with a data directory of its own."));
+                new RemovedException("Member " + self() + " was removed from its cluster, and its data cannot be used"
+                        + " again. Join as a new member with an empty data directory."));
     }
 
-    /** Its owner closes it: it stops, after it has handed leadership over where it can. */
+    /**
+     * Stops the member gracefully, transferring leadership first if possible. Called when the application closes it.
+     */
     public void retire() {
-        if (!node.isStopped() && retirement == null) {
-            retirement = new ShutdownHandover(node, ownSession, leaderRequests, peers);
-            retirement.begin();
+        if (!node.isStopped() && handover == null) {
+            handover = new ShutdownHandover(node, ownSession, leaderRequests, peers);
+            handover.begin();
         }
     }
 
-    /** The member stops. */
+    /** Stops any join in progress. Called when the member stops. */
     public void close() {
         endJoining();
     }

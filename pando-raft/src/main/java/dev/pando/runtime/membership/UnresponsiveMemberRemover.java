@@ -11,40 +11,40 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a leader remove members that it has not heard of for as long as its user has said, one after the other, and learners
- * that come to nothing. The rules refuse what would cost the quorum. Owned by the node's loop.
+ * On the leader, removes members that have been unresponsive for the configured time and learners that make no
+ * progress, one at a time. The Raft core rejects a removal that would lose the quorum. Runs on the node's event loop.
  */
 public final class UnresponsiveMemberRemover {
     private final NodeContext node;
     private final ConfigChangeQueue configChanges;
 
-    /** 0 for never. */
-    private final long patienceTicks;
+    /** How long a member may be unresponsive before it is removed; 0 disables this. */
+    private final long timeoutTicks;
 
-    /** So long a learner may be silent, or get nothing further. */
-    private final long learnerPatienceTicks;
+    /** How long a learner may be unresponsive or make no progress before it is removed. */
+    private final long learnerTimeoutTicks;
 
-    /** The learners of this leader. */
+    /** The progress of each learner, tracked while this member leads. */
     private final Map<MemberId, Progress> learners = new TreeMap<>();
 
     private long now;
 
-    /** How far a learner is, and since when. */
+    /** A learner's match index, and the tick at which it last made progress. */
     private record Progress(long matchIndex, long sinceTick) {}
 
-    /** Who is removed, and why. */
+    /** A member to remove, and the reason. */
     private record Removal(MemberId member, String reason) {}
 
-    private boolean isAsking;
-    private int pauseTicks;
-    private String complaint = "";
+    private boolean isRequestInFlight;
+    private int backoffTicks;
+    private String lastRejection = "";
 
     public UnresponsiveMemberRemover(
-            NodeContext node, ConfigChangeQueue configChanges, long patienceMs, long learnerPatienceMs) {
+            NodeContext node, ConfigChangeQueue configChanges, long timeoutMs, long learnerTimeoutMs) {
         this.node = node;
         this.configChanges = configChanges;
-        this.patienceTicks = patienceMs / node.tickMs();
-        this.learnerPatienceTicks = learnerPatienceMs / node.tickMs();
+        this.timeoutTicks = timeoutMs / node.tickMs();
+        this.learnerTimeoutTicks = learnerTimeoutMs / node.tickMs();
     }
 
     public void tick() {
@@ -54,21 +54,21 @@ public final class UnresponsiveMemberRemover {
             return;
         }
         watchLearners();
-        if (isAsking) {
+        if (isRequestInFlight) {
             return;
         }
-        if (pauseTicks > 0) {
-            pauseTicks--;
+        if (backoffTicks > 0) {
+            backoffTicks--;
             return;
         }
         Removal removal = due();
         if (removal != null) {
-            isAsking = true;
-            node.log().warn("Member {} {}, and is removed.", removal.member().brief(), removal.reason());
+            isRequestInFlight = true;
+            node.log().warn("Removing member {}: it {}.", removal.member().brief(), removal.reason());
             configChanges.reconfigure(
                     new Packet.Reconfigure(
                             node.nextRequestId(), Reconfiguration.of(new Change.Remove(removal.member())), false),
-                    this::answered);
+                    this::onResponse);
         }
     }
 
@@ -93,28 +93,28 @@ public final class UnresponsiveMemberRemover {
             if (!node.configuration().contains(id)) {
                 continue;
             }
-            if (patienceTicks > 0 && follower.silentTicks() >= patienceTicks) {
-                return new Removal(id, "was not heard of for " + patienceTicks * node.tickMs() + " ms");
+            if (timeoutTicks > 0 && follower.silentTicks() >= timeoutTicks) {
+                return new Removal(id, "has not responded for " + timeoutTicks * node.tickMs() + " ms");
             }
             Progress learner = learners.get(id);
             boolean isBehind = follower.matchIndex() < node.core().lastIndex();
-            if (learner != null && isBehind && now - learner.sinceTick() >= learnerPatienceTicks) {
+            if (learner != null && isBehind && now - learner.sinceTick() >= learnerTimeoutTicks) {
                 return new Removal(
                         id,
-                        "joined, and got nothing further than entry " + learner.matchIndex() + " within "
-                                + learnerPatienceTicks * node.tickMs() + " ms");
+                        "joined but made no progress beyond entry " + learner.matchIndex() + " for "
+                                + learnerTimeoutTicks * node.tickMs() + " ms");
             }
         }
         return null;
     }
 
-    private void answered(Packet answer) {
-        isAsking = false;
-        pauseTicks = node.electionTicks();
+    private void onResponse(Packet answer) {
+        isRequestInFlight = false;
+        backoffTicks = node.electionTicks();
         if (answer instanceof Packet.Refused refused
-                && !refused.refusal().detail().equals(complaint)) {
-            complaint = refused.refusal().detail();
-            node.log().warn("A silent member is not removed: {}", complaint);
+                && !refused.refusal().detail().equals(lastRejection)) {
+            lastRejection = refused.refusal().detail();
+            node.log().warn("Could not remove an unresponsive member: {}", lastRejection);
         }
     }
 }

@@ -11,52 +11,52 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Asks another member for some entries as they stand in its log. Owned by the node's loop. */
+/** Fetches a range of entries, as stored, from another member's log. Runs on the node's event loop. */
 final class EntryFetcher implements RepairConnection.Handler {
     private final LiveRepair.Missing missing;
-    private final long mostBytes;
+    private final long maxBytes;
     private final Consumer<Answer> then;
-    private final RepairConnection link;
+    private final RepairConnection connection;
     private final List<LogEntry> entries = new ArrayList<>();
     private long bytes;
 
     /**
-     * What came of it.
+     * The result of a fetch.
      *
-     * @param isThere whether the other member has answered
-     * @param entries all that were asked for; none if it does not have them
+     * @param isThere whether the other member responded
+     * @param entries all requested entries, or none if the member does not have them all
      */
     record Answer(boolean isThere, List<LogEntry> entries) {}
 
-    /** @param mostBytes more are not taken */
+    /** @param maxBytes the fetch returns no entries if they exceed this size */
     EntryFetcher(
             NodeContext node,
             PeerDialer dialer,
             Server server,
             LiveRepair.Missing missing,
-            long mostBytes,
+            long maxBytes,
             Consumer<Answer> then) {
         this.missing = missing;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
         this.then = then;
-        this.link = new RepairConnection(node, dialer, server, this);
+        this.connection = new RepairConnection(node, dialer, server, this);
     }
 
     @Override
     public void opened() {
-        askOn();
+        requestNext();
     }
 
-    private void askOn() {
+    private void requestNext() {
         long next = missing.firstIndex() + entries.size();
-        link.ask(id -> new Packet.ReadStored(id, next, missing.lastIndex()));
+        connection.ask(id -> new Packet.ReadStored(id, next, missing.lastIndex()));
     }
 
     @Override
     public void answered(Packet packet) {
-        if (packet instanceof Packet.Refused refused && refused.requestId() == link.requestId()) {
+        if (packet instanceof Packet.Refused refused && refused.requestId() == connection.requestId()) {
             end(List.of());
-        } else if (packet instanceof Packet.Stored stored && stored.requestId() == link.requestId()) {
+        } else if (packet instanceof Packet.Stored stored && stored.requestId() == connection.requestId()) {
             take(stored.entries());
         }
     }
@@ -65,18 +65,18 @@ final class EntryFetcher implements RepairConnection.Handler {
         entries.addAll(more);
         bytes += Entries.bytesOf(more);
         boolean isAll = missing.firstIndex() + entries.size() > missing.lastIndex();
-        if (more.isEmpty() || bytes > mostBytes) {
+        if (more.isEmpty() || bytes > maxBytes) {
             end(List.of());
         } else if (isAll) {
             end(entries);
         } else {
-            askOn();
+            requestNext();
         }
     }
 
-    private void end(List<LogEntry> given) {
-        link.end();
-        then.accept(new Answer(true, given));
+    private void end(List<LogEntry> fetched) {
+        connection.end();
+        then.accept(new Answer(true, fetched));
     }
 
     @Override
@@ -85,6 +85,6 @@ final class EntryFetcher implements RepairConnection.Handler {
     }
 
     void close() {
-        link.end();
+        connection.end();
     }
 }

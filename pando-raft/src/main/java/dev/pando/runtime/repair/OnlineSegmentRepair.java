@@ -30,22 +30,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has sealed segments of the log mended while the member runs, with entries that others have. Whoever wanted to read them waits. Segments take turns:
- * in each round one of them is examined, and the others are asked for what it lacks, so that little is read and gathered at once, and none holds up
- * the rest. See {@code docs/decisions/0034}. Owned by the node's loop; the disk is read and written on the reader's.
+ * Repairs corrupt sealed log segments with entries from other members while this member runs. Readers of those segments
+ * wait. Segments are repaired round-robin: each round examines one segment and requests its missing entries. This
+ * bounds the data read and buffered at once, and keeps one segment from blocking the rest. Runs on the node's event
+ * loop; disk I/O runs on the reader loop. See {@code docs/internals/repair.md}.
  */
 final class OnlineSegmentRepair {
-    /** So often, one time after the other, all others have to say that they do not have what is missing: it may be damaged there, too, and mended. */
-    private static final int MOST_ROUNDS = 5;
+    /**
+     * The number of consecutive rounds in which the other members must lack the entries before the repair gives up. One
+     * round is not enough, because their copies may be corrupt and under repair too.
+     */
+    private static final int MAX_ROUNDS = 5;
 
-    /** So many snapshots that would stand for it the machines may begin in vain. */
-    private static final int MOST_SNAPSHOTS = 5;
+    /** The maximum number of attempts by the state machines to take a snapshot that covers the missing entries. */
+    private static final int MAX_SNAPSHOTS = 5;
 
-    /** So many election timeouts at most lie between two rounds. */
-    private static final int LONGEST_PAUSE = 64;
+    /** The maximum back-off between two rounds, in election timeouts. */
+    private static final int MAX_BACKOFF = 64;
 
-    /** The same, while somebody waits to read what is missing. */
-    private static final int LONGEST_WAIT = 8;
+    /** The maximum back-off while a reader waits for the missing entries, in election timeouts. */
+    private static final int MAX_BACKOFF_WITH_READER = 8;
 
     private final NodeContext node;
     private final NodeMonitor monitor;
@@ -54,13 +58,13 @@ final class OnlineSegmentRepair {
     private final Supplier<@Nullable StateMachineRunner> runner;
     private final NodeResources parts;
 
-    /** What is damaged, by file. */
-    private final Map<Path, Work> works = new LinkedHashMap<>();
+    /** The repairs in progress, by segment file. */
+    private final Map<Path, SegmentRepair> repairs = new LinkedHashMap<>();
 
-    private final Deque<Work> turns = new ArrayDeque<>();
+    private final Deque<SegmentRepair> turns = new ArrayDeque<>();
 
-    /** Whose turn it is. */
-    private @Nullable Work current;
+    /** The repair whose round is running. */
+    private @Nullable SegmentRepair current;
 
     private @Nullable EntryFetcher fetch;
 
@@ -79,23 +83,23 @@ final class OnlineSegmentRepair {
         this.parts = parts;
     }
 
-    void found(CorruptLogException damage, Runnable again) {
-        Work work = works.get(damage.file());
-        if (work == null) {
-            work = new Work(damage);
-            works.put(damage.file(), work);
-            work.takeTurn();
+    void found(CorruptLogException corruption, Runnable retry) {
+        SegmentRepair segment = repairs.get(corruption.file());
+        if (segment == null) {
+            segment = new SegmentRepair(corruption);
+            repairs.put(corruption.file(), segment);
+            segment.takeTurn();
         }
-        if (again != CorruptionListener.NO_RETRY) {
-            work.await(again);
-        } else if (work.isResting) {
-            work.takeTurn();
+        if (retry != CorruptionListener.NO_RETRY) {
+            segment.await(retry);
+        } else if (segment.isSuspended) {
+            segment.takeTurn();
         }
     }
 
-    /** There is another snapshot, which may stand for what is missing. */
-    void goOn() {
-        List.copyOf(works.values()).forEach(Work::hurry);
+    /** Retries all repairs now, because a new snapshot may cover the missing entries. */
+    void onNewSnapshot() {
+        List.copyOf(repairs.values()).forEach(SegmentRepair::retryNow);
     }
 
     private void nextTurn() {
@@ -109,74 +113,77 @@ final class OnlineSegmentRepair {
         if (fetch != null) {
             fetch.close();
         }
-        works.clear();
+        repairs.clear();
         turns.clear();
     }
 
-    /** What is done with the disk. */
+    /** An operation that uses the disk. */
     private interface DiskTask {
         void run() throws IOException;
     }
 
-    /** One segment. */
-    private final class Work {
-        private final CorruptLogException damage;
+    /** The repair of one segment. */
+    private final class SegmentRepair {
+        private final CorruptLogException corruption;
         private final List<Runnable> waiting = new ArrayList<>();
 
-        /** Nobody has waited when the last round ended. */
-        private boolean isUnhurried = true;
+        /** Whether no reader was waiting when the last round ended. */
+        private boolean hadNoReaders = true;
 
-        private boolean isSaid;
+        private boolean isReported;
 
-        /** How many rounds came to nothing, one after the other. */
+        /** The number of consecutive unsuccessful rounds. */
         private int rounds;
 
-        /** In how many of them, up to the last, all others answered, or enough of them. */
-        private int roundsOfAll;
+        /** The number of most recent consecutive rounds in which all other members, or a quorum, responded. */
+        private int conclusiveRounds;
 
-        /** How many snapshots the machines were asked for. */
+        /** The number of snapshots requested from the state machines. */
         private int snapshots;
 
-        /** Until the next round, in election timeouts. */
-        private int pause = 1;
+        /** The back-off before the next round, in election timeouts. */
+        private int backoff = 1;
 
-        /** Begins the next round; null if that is under way, or has its turn coming. */
+        /** The timer for the next round; null if that round is running or queued. */
         private EventLoop.@Nullable Timer next;
 
-        /** Nobody can mend it, and nobody needs it: there is a next round only when somebody comes upon it once more. */
-        private boolean isResting;
+        /**
+         * Whether the repair is suspended because no member can supply the entries and no reader needs them. It resumes
+         * when the corruption is encountered again.
+         */
+        private boolean isSuspended;
 
-        /** Who is still to be asked in this round. */
+        /** The members not yet asked in this round. */
         private List<Server> others = List.of();
 
-        /** Who has answered in this round. */
+        /** The members that responded in this round. */
         private final Set<MemberId> answered = new TreeSet<>();
 
-        Work(CorruptLogException damage) {
-            this.damage = damage;
+        SegmentRepair(CorruptLogException corruption) {
+            this.corruption = corruption;
         }
 
-        void await(Runnable again) {
-            if (isUnhurried) {
-                isUnhurried = false;
-                hurry();
+        void await(Runnable retry) {
+            if (hadNoReaders) {
+                hadNoReaders = false;
+                retryNow();
             }
-            waiting.add(again);
+            waiting.add(retry);
         }
 
-        /** There is no point in waiting for the next round. */
-        void hurry() {
+        /** Starts the next round without waiting for the back-off. */
+        void retryNow() {
             if (next != null) {
                 next.cancel();
             }
-            if (next != null || isResting) {
+            if (next != null || isSuspended) {
                 takeTurn();
             }
         }
 
         void takeTurn() {
             next = null;
-            isResting = false;
+            isSuspended = false;
             turns.add(this);
             if (current == null) {
                 nextTurn();
@@ -184,27 +191,30 @@ final class OnlineSegmentRepair {
         }
 
         private void endTurn() {
-            // Where all others are there again it is soon known what they have.
-            boolean isSoonKnown = rounds < MOST_ROUNDS || (roundsOfAll > 0 && roundsOfAll < MOST_ROUNDS);
-            isUnhurried = waiting.isEmpty();
-            pause = isSoonKnown ? 1 : Math.min(isUnhurried ? LONGEST_PAUSE : LONGEST_WAIT, 2 * pause);
-            next = node.loop().schedule(pause * node.electionTimeoutNanos(), this::takeTurn);
+            // Retry quickly at first, and once the other members respond again: the outcome will be known soon.
+            boolean isSoonKnown = rounds < MAX_ROUNDS || (conclusiveRounds > 0 && conclusiveRounds < MAX_ROUNDS);
+            hadNoReaders = waiting.isEmpty();
+            backoff = isSoonKnown ? 1 : Math.min(hadNoReaders ? MAX_BACKOFF : MAX_BACKOFF_WITH_READER, 2 * backoff);
+            next = node.loop().schedule(backoff * node.electionTimeoutNanos(), this::takeTurn);
             nextTurn();
-            goOnWithWhatIsThere();
+            retryReaders();
         }
 
-        /** What they wait for may be there, though something else is not; and who does not come back waits no more. */
-        private void goOnWithWhatIsThere() {
+        /**
+         * Lets all waiting readers retry. Their entries may be repaired even if others are not, and a reader that does
+         * not report the corruption again no longer counts as waiting.
+         */
+        private void retryReaders() {
             List<Runnable> all = List.copyOf(waiting);
             waiting.clear();
             all.forEach(Runnable::run);
         }
 
         void begin() {
-            on(parts.readerLoop(), () -> look(parts.store().repair(damage)));
+            on(parts.readerLoop(), () -> examine(parts.store().repair(corruption)));
         }
 
-        /** Not once the member has stopped: its data may be another process's by then. */
+        /** Runs a disk task, unless the member has stopped: another process may own its data directory by then. */
         private void on(EventLoop loop, DiskTask task) {
             if (node.isStopped()) {
                 return;
@@ -228,44 +238,44 @@ final class OnlineSegmentRepair {
             });
         }
 
-        /** On the reader's loop. */
-        private void look(LiveRepair repair) throws IOException {
+        /** Finds the next missing range, or finishes the repair. Called on the reader loop. */
+        private void examine(LiveRepair repair) throws IOException {
             LiveRepair.Missing missing = repair.next();
-            boolean hasMended = repair.hasMended();
+            boolean hasRepaired = repair.hasMended();
             onNode(() -> {
                 if (missing == null) {
-                    end(hasMended);
+                    end(hasRepaired);
                 } else {
                     beginRound(repair, missing);
                 }
             });
         }
 
-        private void end(boolean hasMended) {
-            if (hasMended) {
-                say("Something in the log was damaged");
+        private void end(boolean hasRepaired) {
+            if (hasRepaired) {
+                report("Found corruption in the log");
             }
-            if (isSaid) {
-                monitor.mended("The log is whole again: " + damage.file() + ".");
+            if (isReported) {
+                monitor.mended("Repaired log segment " + corruption.file() + ".");
             }
-            works.remove(damage.file());
+            repairs.remove(corruption.file());
             nextTurn();
-            goOnWithWhatIsThere();
+            retryReaders();
         }
 
-        private void say(String what) {
-            if (!isSaid) {
-                isSaid = true;
+        private void report(String what) {
+            if (!isReported) {
+                isReported = true;
                 monitor.note(
                         MemberEvent.Kind.DAMAGED,
                         null,
-                        what + ": " + damage.file() + " at offset " + damage.offset() + ".");
+                        what + ": " + corruption.file() + " at offset " + corruption.offset() + ".");
             }
         }
 
         private void beginRound(LiveRepair repair, LiveRepair.Missing missing) {
-            say("Entries " + missing.firstIndex() + " to " + missing.lastIndex()
-                    + " of the log are damaged, and asked of the other members");
+            report("Entries " + missing.firstIndex() + " to " + missing.lastIndex()
+                    + " of the log are corrupt and are being fetched from other members");
             answered.clear();
             others = others();
             askNext(repair, missing);
@@ -284,8 +294,8 @@ final class OnlineSegmentRepair {
             }
             Server server = others.get(0);
             others = others.subList(1, others.size());
-            long mostBytes = StartupRepair.mostGathered(parts.environment());
-            fetch = new EntryFetcher(node, dialer, server, missing, mostBytes, answer -> {
+            long maxBytes = StartupRepair.maxBufferedBytes(parts.environment());
+            fetch = new EntryFetcher(node, dialer, server, missing, maxBytes, answer -> {
                 fetch = null;
                 if (answer.isThere()) {
                     answered.add(server.id());
@@ -303,40 +313,46 @@ final class OnlineSegmentRepair {
                 if (repair.put(entries)) {
                     onNode(() -> {
                         rounds = 0;
-                        roundsOfAll = 0;
+                        conclusiveRounds = 0;
                     });
-                    look(repair);
+                    examine(repair);
                 } else {
                     onNode(() -> askNext(repair, missing));
                 }
             });
         }
 
-        /** What a snapshot stands for is not waited for, whoever is away: others may need it as well. */
+        /**
+         * Ends an unsuccessful round. Entries that a snapshot covers are compacted without waiting for unreachable
+         * members, because other members may depend on this one too.
+         */
         private void endRound(LiveRepair.Missing missing) {
             rounds++;
-            // Somebody who is away may have it. But of what is committed a quorum has it all, or a snapshot that stands
-            // for it.
-            boolean isNowhere = Quorum.isQuorum(node.configuration(), answered::contains)
+            // An unreachable member may have the entries. But a quorum holds every committed entry, or a snapshot that
+            // covers it.
+            boolean isConclusive = Quorum.isQuorum(node.configuration(), answered::contains)
                     || others().stream().allMatch(server -> answered.contains(server.id()));
-            roundsOfAll = isNowhere ? roundsOfAll + 1 : 0;
-            if (rounds >= MOST_ROUNDS && isCovered(missing)) {
+            conclusiveRounds = isConclusive ? conclusiveRounds + 1 : 0;
+            if (rounds >= MAX_ROUNDS && isCovered(missing)) {
                 beginAfterSnapshot(missing);
-            } else if (rounds < MOST_ROUNDS || isSnapshotToCome(missing) || roundsOfAll < MOST_ROUNDS) {
+            } else if (rounds < MAX_ROUNDS || isSnapshotToCome(missing) || conclusiveRounds < MAX_ROUNDS) {
                 endTurn();
             } else {
-                giveUp(damage);
+                giveUp(corruption);
             }
         }
 
-        /** It can't be mended for now. Only who needs it stops the member: the next start has other means. Else compaction may well drop it. */
+        /**
+         * Gives up on the repair for now. If a reader needs the entries, the member stops, because startup repair has
+         * more options. Otherwise the member keeps running, and compaction may delete the segment.
+         */
         private void giveUp(CorruptLogException why) {
             if (!waiting.isEmpty()) {
                 node.storageFailed(why);
                 return;
             }
-            say("Something in the log is damaged that can't be mended now, and that nobody needs");
-            isResting = true;
+            report("Found corruption in the log that cannot be repaired now; no reader currently needs the entries");
+            isSuspended = true;
             snapshots = 0;
             nextTurn();
         }
@@ -348,7 +364,10 @@ final class OnlineSegmentRepair {
                     && !parts.store().snapshots().isDamaged();
         }
 
-        /** Whether the machines have what the entries come to. Then they take a snapshot, which may last. */
+        /**
+         * Returns whether the state machines will take a snapshot that covers the entries, and requests it if needed.
+         * Taking it may be slow.
+         */
         private boolean isSnapshotToCome(LiveRepair.Missing missing) {
             StateMachineRunner machines = runner.get();
             if (machines == null) {
@@ -358,17 +377,17 @@ final class OnlineSegmentRepair {
                 return true;
             }
             snapshots++;
-            return snapshots <= MOST_SNAPSHOTS && machines.takeSnapshot(missing.lastIndex());
+            return snapshots <= MAX_SNAPSHOTS && machines.takeSnapshot(missing.lastIndex());
         }
 
-        /** Nobody needs what nobody has any more. */
+        /** Compacts the log up to the snapshot, which makes the unrecoverable entries unnecessary. */
         private void beginAfterSnapshot(LiveRepair.Missing missing) {
             on(parts.writerLoop(), () -> {
                 long base = parts.store().beginAfterSnapshot();
                 onNode(() -> {
                     listener.compacted(base);
                     if (base < missing.lastIndex() && isCovered(missing)) {
-                        giveUp(damage);
+                        giveUp(corruption);
                     } else {
                         begin();
                     }

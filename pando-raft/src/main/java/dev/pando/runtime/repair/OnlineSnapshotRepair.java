@@ -30,18 +30,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to another snapshot where the current one is damaged: the machines take one, or another member's is copied from which the log goes on. Whoever
- * wanted to read it waits. Owned by the node's loop; snapshots are written on their own.
+ * Replaces a corrupt snapshot while the member runs. Either the state machines take a new snapshot, or this class
+ * copies one from another member, provided that the local log continues from it. Readers of the snapshot wait. Runs on
+ * the node's event loop; snapshots are written on the snapshot loop.
  */
 final class OnlineSnapshotRepair {
-    /** So often, one time after the other, all others have to say that they have none of use, before who waits is let down. */
-    private static final int MOST_ROUNDS = 5;
+    /** The number of consecutive rounds in which no other member has a usable snapshot before waiting readers fail. */
+    private static final int MAX_ROUNDS = 5;
 
-    /** So many election timeouts at most lie between two rounds. */
-    private static final int LONGEST_PAUSE = 4;
+    /** The maximum back-off between two rounds, in election timeouts. */
+    private static final int MAX_BACKOFF = 4;
 
-    /** So many election timeouts lie at least between two attempts to hand leadership over. */
-    private static final int HANDED_OVER_AGAIN = 10;
+    /** The minimum interval between two attempts to transfer leadership, in election timeouts. */
+    private static final int TRANSFER_INTERVAL = 10;
 
     private final NodeContext node;
     private final NodeMonitor monitor;
@@ -51,38 +52,38 @@ final class OnlineSnapshotRepair {
     private final SnapshotStore store;
     private final List<Runnable> waiting = new ArrayList<>();
 
-    private boolean isProgramWaiting;
+    private boolean isApplicationWaiting;
 
-    /** What was found; null as long as all is well. */
+    /** The corruption being repaired; null if there is none. */
     private @Nullable CorruptLogException found;
 
-    private int pause;
+    private int backoff;
 
-    /** Looks again; null while somebody is asked. */
+    /** The timer for the next round; null while a member is being asked. */
     private EventLoop.@Nullable Timer next;
 
-    /** How often all others, or enough of them, had none of use, one time after the other. */
+    /** The number of consecutive rounds in which all other members, or a quorum, had no usable snapshot. */
     private int rounds;
 
-    /** Who has answered in this round. */
+    /** The members that responded in this round. */
     private final Set<MemberId> answered = new TreeSet<>();
 
-    /** Whether somebody has one of use which could not be taken this time, or is still to come. */
-    private boolean isThereOne;
+    /** Whether some member has a snapshot that could not be copied in this round, or that will become usable. */
+    private boolean mayGetSnapshot;
 
-    /** Who is still to be asked in this round. */
+    /** The members not yet asked in this round. */
     private List<Server> others = List.of();
 
     private @Nullable Copy copy;
 
-    /** Another member has asked for the snapshot. */
+    /** Whether another member has requested the snapshot. */
     private boolean isWanted;
 
-    /** After so many rounds it is read once more: twice as many each time. */
-    private int roundsToLook;
+    /** The number of rounds after which the snapshot is verified again. It doubles each time. */
+    private int roundsUntilRecheck;
 
-    /** Before that leadership is not handed over again. */
-    private long againNanos;
+    /** The earliest time for the next leadership transfer. */
+    private long nextTransferNanos;
 
     OnlineSnapshotRepair(
             NodeContext node,
@@ -96,59 +97,65 @@ final class OnlineSnapshotRepair {
         this.runner = runner;
         this.parts = parts;
         this.store = parts.store().snapshots();
-        this.againNanos = node.loop().nanoTime();
+        this.nextTransferNanos = node.loop().nanoTime();
     }
 
-    void found(CorruptLogException damage, Runnable again) {
+    void found(CorruptLogException corruption, Runnable retry) {
         if (!store.isDamaged()) {
-            again.run(); // another one has taken its place already
+            retry.run(); // the snapshot has already been replaced
             return;
         }
-        if (again == CorruptionListener.APPLICATION_RETRIES) {
-            isProgramWaiting = true;
-        } else if (again != CorruptionListener.NO_RETRY) {
-            waiting.add(again);
+        if (retry == CorruptionListener.APPLICATION_RETRIES) {
+            isApplicationWaiting = true;
+        } else if (retry != CorruptionListener.NO_RETRY) {
+            waiting.add(retry);
         }
         if (found == null) {
-            found = damage;
-            pause = 1;
+            found = corruption;
+            backoff = 1;
             rounds = 0;
-            roundsToLook = MOST_ROUNDS;
+            roundsUntilRecheck = MAX_ROUNDS;
             monitor.note(
                     MemberEvent.Kind.DAMAGED,
                     null,
-                    "The snapshot is damaged, and another is to take its place: " + damage.file() + " at offset "
-                            + damage.offset() + ".");
-            beginAfterWriter(damage);
+                    "The snapshot is corrupt and will be replaced: " + corruption.file() + " at offset "
+                            + corruption.offset() + ".");
+            beginAfterWriter(corruption);
         }
     }
 
-    /** The log's writer may be dropping entries just now. After that the log's base, which a copy has to reach, stays where it is. */
-    private void beginAfterWriter(CorruptLogException damage) {
+    /**
+     * Starts the repair after any compaction that the log writer is running. From then on the log's base index, which a
+     * copied snapshot must reach, does not change.
+     */
+    private void beginAfterWriter(CorruptLogException corruption) {
         parts.writerLoop().execute(() -> node.loop().execute(() -> {
-            if (damage.equals(found)) {
+            if (corruption.equals(found)) {
                 proceed();
             }
         }));
     }
 
-    /** Another member needs the snapshot, and this one can't give it. Whoever else leads can: from its log, or its own one. */
+    /**
+     * Transfers leadership, because another member needs the snapshot and this member cannot serve it. Another leader
+     * can use its own log or snapshot.
+     */
     void isWanted() {
         isWanted = true;
         long now = node.loop().nanoTime();
-        if (node.leads() && now - againNanos >= 0) {
-            againNanos = now + HANDED_OVER_AGAIN * node.electionTimeoutNanos();
-            node.log().info("Leadership is handed over: another member needs this one's snapshot, which is damaged.");
+        if (node.leads() && now - nextTransferNanos >= 0) {
+            nextTransferNanos = now + TRANSFER_INTERVAL * node.electionTimeoutNanos();
+            node.log().info("Transferring leadership: another member needs this member's snapshot, which is corrupt.");
             node.ask(id -> new Event.Transfer(id, null), outcome -> {
                 if (outcome instanceof Outcome.Refused refused) {
-                    node.log().info("Leadership is not handed over: {}", refused.detail());
+                    node.log().info("Could not transfer leadership: {}", refused.detail());
                 }
             });
         }
     }
 
-    /** There is another snapshot: no other is needed if that is right. */
-    void goOn() {
+    /** Finishes the repair if the new current snapshot is intact. */
+    void onNewSnapshot() {
         if (found == null || store.isDamaged()) {
             return;
         }
@@ -169,8 +176,8 @@ final class OnlineSnapshotRepair {
         }
         if (!store.isDamaged()) {
             found = null;
-            isProgramWaiting = false;
-            monitor.mended("Another snapshot has taken the place of the damaged one.");
+            isApplicationWaiting = false;
+            monitor.mended("Replaced the corrupt snapshot.");
             List<Runnable> all = List.copyOf(waiting);
             waiting.clear();
             all.forEach(Runnable::run);
@@ -183,7 +190,7 @@ final class OnlineSnapshotRepair {
             return;
         }
         answered.clear();
-        isThereOne = false;
+        mayGetSnapshot = false;
         others = others();
         askNext();
     }
@@ -195,8 +202,8 @@ final class OnlineSnapshotRepair {
     }
 
     private void proceedLater() {
-        next = node.loop().schedule(pause * node.electionTimeoutNanos(), this::proceed);
-        pause = Math.min(LONGEST_PAUSE, 2 * pause);
+        next = node.loop().schedule(backoff * node.electionTimeoutNanos(), this::proceed);
+        backoff = Math.min(MAX_BACKOFF, 2 * backoff);
     }
 
     private void askNext() {
@@ -220,49 +227,55 @@ final class OnlineSnapshotRepair {
         }
         Configuration configuration = node.configuration();
         boolean areAllThere = others().stream().allMatch(server -> answered.contains(server.id()));
-        // Somebody who is away may have one; and without this member nothing might be committed any more.
-        boolean isInVain = !isThereOne && (areAllThere || Quorum.isQuorum(configuration, answered::contains));
-        pause = isInVain && rounds == 0 ? 1 : pause; // it may have grown while nobody could answer
-        rounds = isInVain ? rounds + 1 : 0;
-        CorruptLogException damage = found;
+        // An unreachable member may have a snapshot, and stopping this member might cost the cluster its quorum.
+        boolean isUnsuccessful = !mayGetSnapshot && (areAllThere || Quorum.isQuorum(configuration, answered::contains));
+        backoff = isUnsuccessful && rounds == 0 ? 1 : backoff; // it may have grown while no member was reachable
+        rounds = isUnsuccessful ? rounds + 1 : 0;
+        CorruptLogException corruption = found;
         boolean mayOthersHelp = others().stream().anyMatch(server -> configuration.isVoter(server.id()));
-        boolean isNeeded = !waiting.isEmpty() || (isProgramWaiting && mayOthersHelp);
-        if (rounds >= MOST_ROUNDS && isNeeded && damage != null) {
-            parts.snapshotLoop().execute(() -> giveUp(damage, mayOthersHelp));
-        } else if (rounds >= roundsToLook && isWanted) {
-            isWanted = false; // it is said again
-            roundsToLook *= 2;
-            parts.snapshotLoop().execute(this::lookAgain);
+        boolean isNeeded = !waiting.isEmpty() || (isApplicationWaiting && mayOthersHelp);
+        if (rounds >= MAX_ROUNDS && isNeeded && corruption != null) {
+            parts.snapshotLoop().execute(() -> giveUp(corruption, mayOthersHelp));
+        } else if (rounds >= roundsUntilRecheck && isWanted) {
+            isWanted = false; // set again by the next request
+            roundsUntilRecheck *= 2;
+            parts.snapshotLoop().execute(this::recheck);
         } else {
             proceedLater();
         }
     }
 
-    /** Another member needs it, and nobody has a better one. This member does without it, and has no reason to stop. */
-    private void lookAgain() {
+    /**
+     * Verifies the snapshot again, because another member needs it and no replacement exists. This member does not need
+     * the snapshot itself, so it keeps running.
+     */
+    private void recheck() {
         try {
             store.checkAgain();
         } catch (IOException e) {
-            node.log().info("The snapshot could not be read again: {}", e.toString());
+            node.log().info("Could not re-read the corrupt snapshot: {}", e.toString());
         }
         node.loop().execute(this::proceedLater);
     }
 
-    /** The others' snapshots may end before this log begins: they have the entries in between, which only a member can take that does not run. */
-    private void giveUp(CorruptLogException damage, boolean mayOthersHelp) {
+    /**
+     * Stops the member, unless the snapshot turns out to be readable. The other members' snapshots may end before this
+     * log begins, and only startup repair can fetch the entries in between.
+     */
+    private void giveUp(CorruptLogException corruption, boolean mayOthersHelp) {
         try {
             store.checkAgain();
             if (mayOthersHelp) {
                 store.setAside();
             }
         } catch (IOException e) {
-            damage.addSuppressed(e); // the next start will ask as this one did
+            corruption.addSuppressed(e); // the next start will attempt the same repair
         }
         node.loop().execute(() -> {
             if (store.isDamaged()) {
-                node.storageFailed(damage);
+                node.storageFailed(corruption);
             } else {
-                proceed(); // it can be read after all, or another one has come meanwhile
+                proceed(); // the snapshot is readable after all, or has been replaced
             }
         });
     }
@@ -274,62 +287,68 @@ final class OnlineSnapshotRepair {
         waiting.clear();
     }
 
-    /** Another member's snapshot, on its way. */
+    /** A transfer of another member's snapshot. */
     private final class Copy implements RepairConnection.Handler {
         private final Server server;
-        private final RepairConnection link;
+        private final RepairConnection connection;
         private Packet.@Nullable SnapshotOffer offer;
         private SnapshotStore.@Nullable Transfer transfer;
 
-        /** Where the next piece begins. */
+        /** The offset of the next chunk. */
         private long position;
 
-        /** Where what was asked for ends; it may come in several pieces. */
-        private long askedTo;
+        /** The end of the requested range, which may arrive in several chunks. */
+        private long requestedTo;
 
         Copy(Server server) {
             this.server = server;
-            this.link = new RepairConnection(node, dialer, server, this);
+            this.connection = new RepairConnection(node, dialer, server, this);
         }
 
         @Override
         public void opened() {
-            link.ask(
+            connection.ask(
                     id -> new Packet.SnapshotQuery(id, Math.max(1, parts.store().baseIndex())));
         }
 
         @Override
         public void answered(Packet packet) {
             answered.add(server.id());
-            if (packet instanceof Packet.SnapshotOffer offered && offer == null && isOfUse(offered.point())) {
+            if (packet instanceof Packet.SnapshotOffer offered && offer == null && isUsable(offered.point())) {
                 offer = offered;
                 onDisk(() -> transfer = store.replace(
                         new SnapshotStore.Snapshot(offered.point(), offered.snapshot(), offered.fileBytes())));
-            } else if (packet instanceof Packet.SnapshotPiece piece
+            } else if (packet instanceof Packet.SnapshotPiece chunk
                     && offer != null
-                    && piece.position() == position
-                    && piece.bytes().hasRemaining()) {
-                position += piece.bytes().remaining();
-                onDisk(() -> opened(transfer).append(piece.bytes().duplicate()));
+                    && chunk.position() == position
+                    && chunk.bytes().hasRemaining()) {
+                position += chunk.bytes().remaining();
+                onDisk(() -> opened(transfer).append(chunk.bytes().duplicate()));
             } else {
-                isThereOne |= offer != null
+                mayGetSnapshot |= offer != null
                         || (packet instanceof Packet.SnapshotOffer offered
                                 && (isInLog(offered.point()) || isAhead(offered.point())));
                 fail();
             }
         }
 
-        /** What this member lacks is still to come, be it the log or that very snapshot in the log's place: as long as it hears of a leader, since it may have been removed. */
+        /**
+         * Returns whether this member will still catch up to the snapshot, through the log or by installing that
+         * snapshot. This holds only while it knows a leader, since it may have been removed.
+         */
         private boolean isAhead(SnapshotPoint point) {
             return point.index() > node.core().durableIndex() && node.core().leader() != null;
         }
 
-        /** What it covers is dropped, and counts as applied: the rules have to know that it is committed. */
-        private boolean isOfUse(SnapshotPoint point) {
+        /**
+         * Returns whether the snapshot can be used. The entries that it covers are compacted and count as applied, so
+         * the Raft core must know that they are committed.
+         */
+        private boolean isUsable(SnapshotPoint point) {
             return isInLog(point) && point.index() <= node.core().commitIndex();
         }
 
-        /** The log goes on from it. */
+        /** Returns whether the local log continues from the snapshot. */
         private boolean isInLog(SnapshotPoint point) {
             RaftCore core = node.core();
             return point.index() >= core.baseIndex()
@@ -338,22 +357,22 @@ final class OnlineSnapshotRepair {
         }
 
         private static SnapshotStore.Transfer opened(SnapshotStore.@Nullable Transfer transfer) {
-            return Objects.requireNonNull(transfer, "nothing was offered yet");
+            return Objects.requireNonNull(transfer, "No snapshot has been offered yet.");
         }
 
-        /** What is done with the disk, after which the next piece is asked for. */
+        /** An operation that uses the disk. The next chunk is requested when it completes. */
         private interface DiskTask {
             void run() throws IOException;
         }
 
         private void onDisk(DiskTask task) {
-            link.stopWaiting(); // for the other member: this one's disk takes as long as it does
+            connection.cancelTimeout(); // local disk time does not count against the other member
             parts.snapshotLoop().execute(() -> {
                 try {
                     task.run();
-                    node.loop().execute(this::askOn);
+                    node.loop().execute(this::requestNext);
                 } catch (CorruptLogException | StorageFullException e) {
-                    isOfNoUse(e);
+                    copyFailed(e);
                     node.loop().execute(this::fail);
                 } catch (IOException e) {
                     node.loop().execute(() -> node.storageFailed(e));
@@ -361,24 +380,24 @@ final class OnlineSnapshotRepair {
             });
         }
 
-        private void askOn() {
+        private void requestNext() {
             Packet.SnapshotOffer offered = offer;
             if (copy != this || offered == null) {
                 return;
             }
             if (position == offered.fileBytes()) {
                 complete();
-            } else if (position < askedTo) {
-                link.beginToWait();
+            } else if (position < requestedTo) {
+                connection.startTimeout();
             } else {
-                askedTo = Math.min(offered.fileBytes(), position + Packet.SnapshotRead.MAX_BYTES);
-                link.ask(
+                requestedTo = Math.min(offered.fileBytes(), position + Packet.SnapshotRead.MAX_BYTES);
+                connection.ask(
                         id -> new Packet.SnapshotRead(id, offered.snapshot(), position, Packet.SnapshotRead.MAX_BYTES));
             }
         }
 
         private void complete() {
-            link.end();
+            connection.end();
             copy = null;
             SnapshotStore.Transfer whole = transfer;
             parts.snapshotLoop().execute(() -> {
@@ -386,7 +405,7 @@ final class OnlineSnapshotRepair {
                     closing.complete();
                     node.loop().execute(OnlineSnapshotRepair.this::proceed);
                 } catch (CorruptLogException | StorageFullException e) {
-                    isOfNoUse(e);
+                    copyFailed(e);
                     node.loop().execute(OnlineSnapshotRepair.this::askNext);
                 } catch (IOException e) {
                     node.loop().execute(() -> node.storageFailed(e));
@@ -394,10 +413,10 @@ final class OnlineSnapshotRepair {
             });
         }
 
-        /** This time: there may be room later, or it may come whole. */
-        private void isOfNoUse(IOException why) {
-            node.log().warn("No other snapshot has taken the place of the damaged one: {}", why.getMessage());
-            node.loop().execute(() -> isThereOne = true);
+        /** Records a failure that may be transient: disk space may be freed, or the next copy may arrive intact. */
+        private void copyFailed(IOException why) {
+            node.log().warn("Could not replace the corrupt snapshot: {}", why.getMessage());
+            node.loop().execute(() -> mayGetSnapshot = true);
         }
 
         private void fail() {
@@ -409,18 +428,18 @@ final class OnlineSnapshotRepair {
 
         @Override
         public void lost() {
-            isThereOne |= offer != null; // it broke off
+            mayGetSnapshot |= offer != null; // the transfer was interrupted
             fail();
         }
 
         void end() {
-            link.end();
+            connection.end();
             parts.snapshotLoop().execute(() -> {
                 if (transfer != null) {
                     try {
                         transfer.close();
                     } catch (IOException e) {
-                        node.log().info("What had come of a snapshot could not be dropped: {}", e.toString());
+                        node.log().info("Could not discard a partly received snapshot: {}", e.toString());
                     }
                 }
             });

@@ -16,59 +16,61 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Asks members for their term, again and again, until a {@link SafeTermFinder} is complete. Owned by its loop. */
+/** Polls the other members for their terms until a {@link SafeTermFinder} is complete. Runs on the given event loop. */
 final class PeerTermFetcher {
-    /** Whoever leads is asked so often while others are asked once: it may have committed something. */
-    private static final int ASKED_AGAIN = 10;
+    /**
+     * How many times per round a leader is polled, to see whether it has committed anything. Others are polled once.
+     */
+    private static final int LEADER_POLLS_PER_ROUND = 10;
 
     private final EventLoop loop;
     private final Owner owner;
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private final SafeTermFinder poll;
 
-    /** Where members may be. */
+    /** The addresses at which members may be found. */
     private final Set<String> addresses;
 
-    /** Of this round, by address; those that are over, too. */
-    private final Map<String, Question> questions = new HashMap<>();
+    /** This round's queries by address, including finished ones. */
+    private final Map<String, Query> queries = new HashMap<>();
 
     private boolean isOver;
 
-    /** Who has it done. */
+    /** The component that uses the fetcher. */
     interface Owner {
-        /** @param handler to be called on the loop */
+        /** @param handler must be called on the event loop */
         Connection connect(String address, ConnectionHandler handler);
 
-        /** These have to reply yet, as far as is known. */
+        /** Reports the servers that are known not to have replied yet. */
         void awaits(List<Server> servers);
 
-        /** Nobody has to be asked any more. */
+        /** Reports that polling is complete. */
         void completed();
 
-        /** A question was not let in, or its connection broke. */
+        /** Reports that a connection was rejected or lost. */
         void lost(ConnectionHandler.CloseReason reason);
     }
 
     /**
-     * Nothing is asked before {@link #ask}.
+     * Creates a fetcher. Nothing is sent until {@link #ask} is called.
      *
-     * @param patienceNanos after which all are asked once more
-     * @param known where members may be, besides those that the poll knows of
+     * @param timeoutNanos the length of a round, after which all members are polled again
+     * @param known member addresses in addition to those that {@code poll} knows
      */
-    PeerTermFetcher(EventLoop loop, Owner owner, long patienceNanos, SafeTermFinder poll, Collection<String> known) {
+    PeerTermFetcher(EventLoop loop, Owner owner, long timeoutNanos, SafeTermFinder poll, Collection<String> known) {
         this.loop = loop;
         this.owner = owner;
-        this.patienceNanos = patienceNanos;
+        this.timeoutNanos = timeoutNanos;
         this.poll = poll;
         this.addresses = new LinkedHashSet<>(known);
     }
 
-    /** Asks everybody, and once more after a while. */
+    /** Starts a round that polls all members, and schedules the next round. */
     void ask() {
         if (!isOver) {
             closeAll();
-            loop.schedule(patienceNanos, this::ask);
-            goOn();
+            loop.schedule(timeoutNanos, this::ask);
+            proceed();
         }
     }
 
@@ -78,12 +80,12 @@ final class PeerTermFetcher {
     }
 
     private void closeAll() {
-        questions.values().forEach(question -> question.connection.close());
-        questions.clear();
+        queries.values().forEach(query -> query.connection.close());
+        queries.clear();
     }
 
-    /** Ends it, or asks whoever was not asked in this round. */
-    private void goOn() {
+    /** Finishes if the term is known; otherwise polls the addresses not yet polled in this round. */
+    private void proceed() {
         if (poll.isComplete()) {
             end();
             owner.completed();
@@ -92,18 +94,18 @@ final class PeerTermFetcher {
         owner.awaits(poll.awaited());
         addresses.addAll(poll.addresses());
         for (String address : addresses) {
-            if (!questions.containsKey(address)) {
-                questions.put(address, new Question(address));
+            if (!queries.containsKey(address)) {
+                queries.put(address, new Query(address));
             }
         }
     }
 
-    /** To whoever is at an address. */
-    private final class Question implements ConnectionHandler {
+    /** A term query to one address. */
+    private final class Query implements ConnectionHandler {
         private final Connection connection;
         private @Nullable MemberId member;
 
-        Question(String address) {
+        Query(String address) {
             connection = owner.connect(address, this);
         }
 
@@ -124,9 +126,9 @@ final class PeerTermFetcher {
             if (!isOver && member != null && packet instanceof Packet.TermReply reply) {
                 poll.replied(member, reply);
                 if (reply.leads()) {
-                    loop.schedule(patienceNanos / ASKED_AGAIN, this::ask);
+                    loop.schedule(timeoutNanos / LEADER_POLLS_PER_ROUND, this::ask);
                 }
-                goOn();
+                proceed();
             }
         }
 

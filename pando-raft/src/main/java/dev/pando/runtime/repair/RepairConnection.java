@@ -12,8 +12,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks another member for what is damaged here, one question after the other: over a connection of its own, as members do that do not run because of
- * it, so that others need to know nothing new. Owned by the node's loop.
+ * A dedicated connection for requesting repair data from another member, one request at a time. It uses the same
+ * protocol as {@link StartupRepair}, so the other member needs no separate support for online repair. Runs on the
+ * node's event loop.
  */
 final class RepairConnection implements ConnectionHandler {
     private final NodeContext node;
@@ -21,17 +22,17 @@ final class RepairConnection implements ConnectionHandler {
     private final Connection connection;
     private long requestId;
     private boolean isOver;
-    private EventLoop.@Nullable Timer patience;
+    private EventLoop.@Nullable Timer timeout;
 
-    /** What is made of the answers. */
+    /** Receives the connection's events. */
     interface Handler {
-        /** Questions may be asked. */
+        /** The connection is open, and requests may be sent. */
         void opened();
 
-        /** Something has come, perhaps late. */
+        /** A packet has arrived. It may be a late response to an earlier request. */
         void answered(Packet packet);
 
-        /** Nothing more will come. Not called after {@link RepairConnection#end}. */
+        /** The connection has closed or timed out. Not called after {@link RepairConnection#end}. */
         void lost();
     }
 
@@ -39,30 +40,30 @@ final class RepairConnection implements ConnectionHandler {
         this.node = node;
         this.handler = handler;
         this.connection = dialer.connect(server.address(), dialer.hello(null, server.id()), this);
-        beginToWait();
+        startTimeout();
     }
 
-    /** @param request makes it, with the id that it is to have */
+    /** @param request builds the request from its id */
     void ask(LongFunction<Packet> request) {
-        beginToWait();
+        startTimeout();
         requestId++;
         connection.send(node.group(), request.apply(requestId));
     }
 
-    /** Of the last question. */
+    /** Returns the id of the last request. */
     long requestId() {
         return requestId;
     }
 
-    /** For an election timeout from now on. */
-    void beginToWait() {
-        stopWaiting();
-        patience = node.loop().schedule(node.electionTimeoutNanos(), this::lose);
+    /** Restarts the response timeout, which lasts one election timeout. */
+    void startTimeout() {
+        cancelTimeout();
+        timeout = node.loop().schedule(node.electionTimeoutNanos(), this::lose);
     }
 
-    void stopWaiting() {
-        if (patience != null) {
-            patience.cancel();
+    void cancelTimeout() {
+        if (timeout != null) {
+            timeout.cancel();
         }
     }
 
@@ -75,7 +76,7 @@ final class RepairConnection implements ConnectionHandler {
 
     void end() {
         isOver = true;
-        stopWaiting();
+        cancelTimeout();
         connection.close();
     }
 

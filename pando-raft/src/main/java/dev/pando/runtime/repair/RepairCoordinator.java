@@ -13,13 +13,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of damage to what a running member has stored: whoever comes upon it says so here, waits until it is mended, and tries again.
- * Called by any thread; carried out on the node's loop.
+ * Coordinates the repair of corruption in a running member's storage. A component that finds corruption reports it
+ * here, waits for the repair, and retries. Reports may come from any thread and are processed on the node's event loop.
  */
 public final class RepairCoordinator implements CorruptionListener {
     private final NodeContext node;
     private final NodeResources parts;
-    private final Scrubber scrubbing;
+    private final Scrubber scrubber;
     private final OnlineSegmentRepair segments;
     private final OnlineSnapshotRepair snapshots;
 
@@ -32,38 +32,41 @@ public final class RepairCoordinator implements CorruptionListener {
             Supplier<@Nullable StateMachineRunner> runner) {
         this.node = node;
         this.parts = parts;
-        this.scrubbing = new Scrubber(node, parts, monitor, this);
+        this.scrubber = new Scrubber(node, parts, monitor, this);
         this.segments = new OnlineSegmentRepair(node, parts, monitor, dialer, listener, runner);
         this.snapshots = new OnlineSnapshotRepair(node, parts, monitor, dialer, runner);
     }
 
-    /** At the start of the member. */
+    /** Starts background scrubbing. Called when the member starts. */
     public void begin() {
-        scrubbing.begin();
+        scrubber.begin();
     }
 
     @Override
-    public void found(IOException failure, Runnable again) {
+    public void found(IOException failure, Runnable retry) {
         node.loop().execute(() -> {
             if (node.isStopped()) {
                 return;
             }
-            if (!(failure instanceof CorruptLogException damage)) {
-                couldNotRead(failure, again);
-            } else if (parts.store().snapshots().isIn(damage)) {
-                snapshots.found(damage, again);
+            if (!(failure instanceof CorruptLogException corruption)) {
+                couldNotRead(failure, retry);
+            } else if (parts.store().snapshots().isIn(corruption)) {
+                snapshots.found(corruption, retry);
             } else {
-                segments.found(damage, again);
+                segments.found(corruption, retry);
             }
         });
     }
 
-    /** That is no damage: there may be too many open files for a moment. Whoever asks again is answered then. */
-    private void couldNotRead(IOException failure, Runnable again) {
-        if (again == NO_RETRY) {
+    /**
+     * Handles a read error that is not corruption, such as too many open files. Stops the member if a reader is
+     * waiting; otherwise only logs the error, since a later read may succeed.
+     */
+    private void couldNotRead(IOException failure, Runnable retry) {
+        if (retry == NO_RETRY) {
             node.log()
                     .warn(
-                            "Something that is stored could not be read, and will be another time: {}",
+                            "Could not read stored data; it will be read again later: {}",
                             failure.toString());
         } else {
             node.storageFailed(failure);
@@ -77,13 +80,13 @@ public final class RepairCoordinator implements CorruptionListener {
 
     @Override
     public void hasSnapshot() {
-        snapshots.goOn();
-        segments.goOn();
+        snapshots.onNewSnapshot();
+        segments.onNewSnapshot();
     }
 
-    /** The member has stopped. */
+    /** Stops all repairs. Called when the member has stopped. */
     public void close() {
-        scrubbing.close();
+        scrubber.close();
         segments.close();
         snapshots.close();
     }

@@ -12,8 +12,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Gives members whose logs are damaged what this one has stored, committed or not; and to one that has lost its vote what it takes to vote again. Owned by the node's
- * loop; the reader's reads.
+ * Serves repair requests from other members: stored entries, committed or not, for a member with a corrupt log, and
+ * term information for a member that has lost its term and vote. Runs on the node's event loop; disk reads run on the
+ * reader loop.
  */
 public final class RepairRequestHandler {
     private final NodeContext node;
@@ -29,7 +30,7 @@ public final class RepairRequestHandler {
     public void read(Connection connection, Packet.ReadStored read) {
         RaftCore core = node.core();
         if (read.fromIndex() <= core.baseIndex() || read.fromIndex() > core.lastIndex()) {
-            answer(connection, read, List.of()); // dropped, or never there: its last index says which
+            answer(connection, read, List.of()); // compacted or never stored: the last index shows which
         } else {
             parts.readerLoop().execute(() -> {
                 List<LogEntry> entries = stored(read);
@@ -38,7 +39,7 @@ public final class RepairRequestHandler {
         }
     }
 
-    /** See {@link SafeTermFinder}. */
+    /** Responds to a term query. See {@link SafeTermFinder}. */
     public void term(Connection connection, Packet.TermQuery query) {
         RaftCore core = node.core();
         node.answer(
@@ -53,7 +54,7 @@ public final class RepairRequestHandler {
                         core.possibleVoters(),
                         core.acquaintances()));
         if (node.leads()) {
-            node.propose(Proposal.noop()); // whoever asks waits for a commit that it has no part in
+            node.propose(Proposal.noop()); // the requester is waiting for a commit that is made without it
         }
     }
 
@@ -66,7 +67,7 @@ public final class RepairRequestHandler {
         }
     }
 
-    /** Some may have been cut or dropped meanwhile. */
+    /** Sends the entries, unless some were truncated or compacted while they were being read. */
     private void answerIfStillThere(Connection connection, Packet.ReadStored read, List<LogEntry> entries) {
         RaftCore core = node.core();
         boolean isStillThere = !entries.isEmpty()
@@ -93,13 +94,13 @@ public final class RepairRequestHandler {
         node.answer(connection, notStored(read));
     }
 
-    /** What is said where it can't be given. */
+    /** Returns the rejection for entries that cannot be served. */
     public static Packet notStored(Packet.ReadStored read) {
         return new Packet.Refused(
                 read.requestId(),
                 new Packet.Refusal(
                         Packet.Refusal.Code.INVALID,
                         null,
-                        "Entry " + read.fromIndex() + " is not stored here, or can't be read."));
+                        "Entry " + read.fromIndex() + " is not stored on this member or cannot be read."));
     }
 }

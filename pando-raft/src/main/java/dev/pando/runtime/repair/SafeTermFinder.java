@@ -16,31 +16,33 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds a term in which a member may go on that has lost its own, and its vote. Somebody may still count on that vote, in a term that this member does not
- * remember. It does no harm from then on that a leader has committed something without this member that was not there before: whoever counts on the vote in a
- * later term lacks that entry, and one of those who have it would have to vote for it (§3.6.1, §3.6.3).
+ * Finds a term in which a member that has lost its term and vote can safely resume. A candidate may still be counting
+ * the lost vote, in a term that this member does not remember. That vote becomes harmless once a leader has committed a
+ * new entry without this member: a candidate that counts the vote in a later term lacks that entry, yet would need the
+ * vote of a member that has it (§3.6.1, §3.6.3).
  *
- * <p>That can't be where there are two voters at the most, since nothing is committed without this one. But there nobody is elected without the other one either, which
- * votes once in a term; so it is enough that all servers say in which term they are, even those that may have become a voter without the other's knowledge.
+ * <p>With at most two voters, nothing commits without this member. But then no leader is elected without the other
+ * voter either, and that voter votes only once per term. So it is enough to learn the term of every server, including
+ * those that may have become voters without the other voter's knowledge.
  *
- * <p>See {@code docs/decisions/0036-a-lost-vote-is-found-again.md}.
+ * <p>See {@code docs/internals/repair.md}.
  */
 final class SafeTermFinder {
-    /** Of so many voters none can do without the other. */
+    /** With at most this many voters, every quorum includes all of them. */
     private static final int PAIR = 2;
 
     private final MemberId self;
 
-    /** Of this member's own log: the latest that it knows to be committed, and all after it. */
+    /** The configurations in this member's log: the latest known to be committed, and all later ones. */
     private final List<ConfigurationAt> own;
 
-    /** The latest of each member. */
+    /** The latest reply from each member. */
     private final Map<MemberId, Packet.TermReply> replies = new HashMap<>();
 
-    /** Up to where the log of a term's leader went when it was first asked. */
+    /** By term, the last index of the leader's log when it first replied. */
     private final Map<Long, Long> leadersLogs = new HashMap<>();
 
-    /** In which something was committed since; 0 if nothing was. */
+    /** The highest term in which a new entry has committed since polling began; 0 if there is none. */
     private long termOfCommit;
 
     SafeTermFinder(MemberId self, List<ConfigurationAt> own) {
@@ -72,7 +74,7 @@ final class SafeTermFinder {
         return isPair && !servers.isEmpty() && awaited(servers).isEmpty();
     }
 
-    /** By what is in this member's own log. */
+    /** Counts the voters according to this member's own log. */
     private long ownVoters() {
         return latestOwn()
                 .flatMap(at ->
@@ -81,13 +83,13 @@ final class SafeTermFinder {
                 .count();
     }
 
-    /** Of its own configurations those that may still be in effect. */
+    /** Returns the configurations in this member's log that may still be in effect. */
     private Stream<ConfigurationAt> latestOwn() {
         long committed = configurationIndex();
         return own.stream().filter(at -> at.index() >= committed);
     }
 
-    /** In which the member may go on, as one that has voted there. */
+    /** Returns the term in which the member may resume. It must act as if it had already voted in that term. */
     long term() {
         return termOfCommit > 0
                 ? termOfCommit
@@ -97,12 +99,15 @@ final class SafeTermFinder {
                         .orElse(0);
     }
 
-    /** Who belongs to the cluster, as far as is known, and has not replied yet. */
+    /** Returns the known servers that have not replied yet. */
     List<Server> awaited() {
         return awaited(servers());
     }
 
-    /** Where the others are, or were: who has replied may lead by now, and elsewhere. */
+    /**
+     * Returns all current and former addresses of other members. One that has replied may since have moved or been
+     * elected.
+     */
     Set<String> addresses() {
         return Stream.concat(
                         own.stream().flatMap(at -> at.configuration().servers().stream()),
@@ -118,7 +123,10 @@ final class SafeTermFinder {
                 .toList();
     }
 
-    /** Of the latest configuration that anybody knows to be committed, and of all after it. Each of them may know of more. */
+    /**
+     * Returns the servers of the latest configuration that any member knows to be committed and of all later ones, plus
+     * any further servers that their replies name.
+     */
     private Map<MemberId, Server> servers() {
         long committed = configurationIndex();
         Deque<Server> found = new ArrayDeque<>();

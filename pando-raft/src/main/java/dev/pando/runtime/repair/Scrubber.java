@@ -9,52 +9,52 @@ import dev.pando.storage.Scrub;
 import java.io.IOException;
 
 /**
- * Has all that is stored read over and over, piece by piece and slowly, to find damage while others still have what is lost. Owned by the node's
- * loop; the disk is read on the reader's.
+ * Continuously reads all stored data at a limited rate, to find corruption while other members still have intact
+ * copies. Runs on the node's event loop; disk reads run on the reader loop.
  */
 final class Scrubber {
-    /** Where less is stored, it takes as long as for so much. */
-    private static final long LEAST_BYTES = 64 << 20;
+    /** A pass takes at least as long as reading this many bytes, even if less is stored. */
+    private static final long MIN_PASS_BYTES = 64 << 20;
 
     private final NodeContext node;
     private final NodeMonitor monitor;
     private final NodeResources parts;
-    private final RepairCoordinator upkeep;
+    private final RepairCoordinator coordinator;
     private final Scrub scrub;
 
-    /** What was read since it last began anew. */
+    /** The bytes read in the current pass. */
     private long bytes;
 
-    Scrubber(NodeContext node, NodeResources parts, NodeMonitor monitor, RepairCoordinator upkeep) {
+    Scrubber(NodeContext node, NodeResources parts, NodeMonitor monitor, RepairCoordinator coordinator) {
         this.node = node;
         this.monitor = monitor;
         this.parts = parts;
-        this.upkeep = upkeep;
+        this.coordinator = coordinator;
         this.scrub = parts.store().scrub();
     }
 
     void begin() {
         if (parts.scrubBytesPerSecond() > 0) {
-            goOnAfter(LEAST_BYTES);
+            scheduleNext(MIN_PASS_BYTES);
         }
     }
 
-    private void goOnAfter(long read) {
+    private void scheduleNext(long read) {
         double seconds = (double) read / parts.scrubBytesPerSecond();
         node.loop().schedule((long) (seconds * 1e9), () -> {
             if (!node.isStopped()) {
-                parts.readerLoop().execute(this::readOn);
+                parts.readerLoop().execute(this::readNext);
             }
         });
     }
 
-    private void readOn() {
+    private void readNext() {
         try {
             long read = scrub.next();
             node.loop().execute(() -> hasRead(read));
         } catch (IOException e) {
-            upkeep.found(e, CorruptionListener.NO_RETRY);
-            node.loop().execute(() -> goOnAfter(e instanceof CorruptLogException ? 1 : LEAST_BYTES));
+            coordinator.found(e, CorruptionListener.NO_RETRY);
+            node.loop().execute(() -> scheduleNext(e instanceof CorruptLogException ? 1 : MIN_PASS_BYTES));
         }
     }
 
@@ -62,11 +62,11 @@ final class Scrubber {
         if (read > 0) {
             bytes += read;
             monitor.measurements().scrubbed(read);
-            goOnAfter(read);
+            scheduleNext(read);
         } else {
-            long rest = Math.max(0, LEAST_BYTES - bytes);
+            long rest = Math.max(0, MIN_PASS_BYTES - bytes);
             bytes = 0;
-            goOnAfter(rest);
+            scheduleNext(rest);
         }
     }
 
@@ -75,7 +75,7 @@ final class Scrubber {
             try {
                 scrub.close();
             } catch (IOException e) {
-                node.log().info("A file that was being checked could not be closed: {}", e.toString());
+                node.log().info("Could not close a file that was being scrubbed: {}", e.toString());
             }
         });
     }

@@ -34,20 +34,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Puts a member's log together again before the member runs: asks others of its cluster, one after the other, for what is damaged here, and
- * gives those that do the same what they may lack. Until it is whole the member takes no part: it neither votes nor acknowledges, so that
- * nothing can rely on what is not there. Where term and vote are lost all others say last of all in which term they are.
+ * Repairs a member's log before the member starts. It asks the other members in turn for the entries that are corrupt
+ * here, and serves entries to members that are repairing their own logs. Until the log is repaired, the member neither
+ * votes nor acknowledges entries, so the cluster cannot rely on data that is missing. If the term and vote are lost,
+ * the last step polls the other members for their terms.
  *
- * <p>Owned by its loop.
+ * <p>Runs on the given event loop.
  */
 public final class StartupRepair {
-    private static final int MOST_REFUSALS = 20;
+    private static final int MAX_REJECTIONS = 20;
 
-    /** What was gathered is copied twice on its way into a file. */
+    /** Buffered entries may use the heap size divided by this, because they are copied twice on the way to a file. */
     private static final int HEAP_SHARE = 4;
 
-    /** So much one file of a log can have. */
-    private static final long MAX_GATHERED_BYTES = 1 << 30;
+    /** The maximum size of one log segment. */
+    private static final long MAX_BUFFERED_BYTES = 1 << 30;
 
     private final Environment environment;
     private final EventLoop loop;
@@ -56,47 +57,53 @@ public final class StartupRepair {
     private final Identity identity;
     private final LogRepair repair;
 
-    /** Who may be asked. Those are added whom others' configurations name: whoever is asked may not lead, and the leader may be needed. */
+    /**
+     * The addresses to ask. Addresses from other members' configurations are added, because the repair may need the
+     * leader.
+     */
     private final List<String> addresses;
 
     private final Hello hello;
-    private final long patienceNanos;
-    private final long mostGathered;
+    private final long timeoutNanos;
+    private final long maxBufferedBytes;
     private final Transport.Listening listening;
     private final CompletableFuture<Void> whole = new CompletableFuture<>();
 
-    /** Whose turn it is to be asked. */
+    /** The position in {@link #addresses} of the member to ask. */
     private int turn;
 
-    /** How many were asked in vain, one after the other. */
-    private int inVain;
+    /** The number of consecutive members that could not help. */
+    private int failedAttempts;
 
-    /** How many said, since anything was of use, that they have dropped what is missing: a snapshot has taken its place. */
-    private int dropped;
+    /** The number of responses, since the last progress, saying that the missing entries were compacted. */
+    private int compactedReplies;
 
-    /** What others have from this entry on does not fit into memory, nor has anybody whom that was asked since a snapshot that stands for it. 0 if nothing is too much. */
-    private long tooMuchFrom;
+    /**
+     * The first index of a range that does not fit into memory, and for which no member asked since has offered a
+     * covering snapshot; 0 if there is none.
+     */
+    private long oversizedFrom;
 
-    /** Of the repair, when somebody last helped. */
+    /** The value of {@link LogRepair#progress} when a member last helped. */
     private long progress;
 
-    private @Nullable Helper helper;
+    private @Nullable Peer peer;
 
-    /** For a term, where this member has lost its own. */
-    private @Nullable PeerTermFetcher inquiry;
+    /** Polls for a safe term if this member has lost its own. */
+    private @Nullable PeerTermFetcher termFetcher;
 
-    /** Who has to be heard yet, for people: read by any thread. */
+    /** A human-readable list of the members that have not replied yet. Read by any thread. */
     private volatile String awaited = "";
 
-    /** How often somebody has brought it on: read by any thread. */
+    /** Counts the times that the repair made progress. Read by any thread. */
     private final AtomicLong steps = new AtomicLong();
 
-    /** Of what is asked for at the moment the most that has come, with any attempt. */
+    /** The most bytes that any attempt has received for the range currently requested. */
     private long furthest;
 
     private boolean closed;
 
-    /** @param hello what the others are told: it comes from who is no member for now, and is to be one again */
+    /** @param hello the handshake to send, which identifies this node as a member that is not running yet */
     public StartupRepair(
             Environment environment,
             EventLoop loop,
@@ -106,8 +113,8 @@ public final class StartupRepair {
             LogRepair repair,
             List<String> addresses,
             Hello hello,
-            long patienceNanos,
-            StartupRepairAcceptor giving,
+            long timeoutNanos,
+            StartupRepairAcceptor acceptor,
             Transport.Listening listening) {
         this.environment = environment;
         this.loop = loop;
@@ -117,45 +124,48 @@ public final class StartupRepair {
         this.repair = repair;
         this.addresses = new ArrayList<>(addresses);
         this.hello = hello;
-        this.patienceNanos = patienceNanos;
-        this.mostGathered = mostGathered(environment);
+        this.timeoutNanos = timeoutNanos;
+        this.maxBufferedBytes = maxBufferedBytes(environment);
         this.listening = listening;
         loop.execute(() -> {
-            giving.attach(repair);
+            acceptor.attach(repair);
             proceed();
         });
     }
 
-    /** So many bytes of entries may be gathered to be put back at once. */
-    static long mostGathered(Environment environment) {
-        return Math.min(MAX_GATHERED_BYTES, environment.heapBytes() / HEAP_SHARE);
+    /** Returns the maximum bytes of entries that may be buffered for one repair write. */
+    static long maxBufferedBytes(Environment environment) {
+        return Math.min(MAX_BUFFERED_BYTES, environment.heapBytes() / HEAP_SHARE);
     }
 
-    /** Completes when the log is whole, and everything released: the member can be started. Fails if nobody can help. */
+    /**
+     * Returns a future that completes when the log is repaired and all resources are released, so that the member can
+     * start. It fails if the log cannot be repaired.
+     */
     public CompletableFuture<Void> whole() {
         return whole;
     }
 
-    /** Who has to say in which term it is, and has not yet; empty if nobody has to. Called by any thread. */
+    /** Lists the members whose term is still needed; empty if there are none. Called by any thread. */
     public String awaited() {
         return awaited;
     }
 
-    /** Grows as long as others bring something that was not here before. Called by any thread. */
+    /** Returns a counter that grows whenever new data arrives from another member. Called by any thread. */
     public long steps() {
         return steps.get();
     }
 
-    private void has(long bytes) {
+    private void recordReceived(long bytes) {
         if (bytes > furthest) {
             furthest = bytes;
             steps.incrementAndGet();
         }
     }
 
-    /** Ends it; what was put back stays. Called by any thread. */
+    /** Aborts the repair. Entries that are already repaired are kept. Called by any thread. */
     public void close() {
-        loop.execute(() -> end(new InvalidDataException("The log was not put together again: it was interrupted.")));
+        loop.execute(() -> end(new InvalidDataException("The log repair was interrupted before it finished.")));
     }
 
     private void end(@Nullable Throwable cause) {
@@ -163,11 +173,11 @@ public final class StartupRepair {
             return;
         }
         closed = true;
-        if (helper != null) {
-            helper.end();
+        if (peer != null) {
+            peer.end();
         }
-        if (inquiry != null) {
-            inquiry.end();
+        if (termFetcher != null) {
+            termFetcher.end();
         }
         listening.close();
         environment.close();
@@ -185,43 +195,50 @@ public final class StartupRepair {
         try {
             repair.close();
         } catch (IOException e) {
-            log.info("What was received of a snapshot could not be closed: {}", e.toString());
+            log.info("Could not close a partly received snapshot: {}", e.toString());
         }
     }
 
-    /** While it was away: a snapshot stands for committed entries, and by these it belongs to the cluster no more (D6). */
+    /**
+     * Handles a removal that happened while this member was down. A snapshot covers only committed entries, so a
+     * removal recorded in it is final.
+     */
     private void wasRemoved() throws IOException {
         directory.save(identity.withState(Identity.State.REMOVED));
-        end(new RemovedException("Member " + identity.member() + " was removed from its cluster. Its data can't be used"
-                + " again: join as a new member, with a data directory of its own."));
+        end(new RemovedException("Member " + identity.member() + " was removed from its cluster, and its data cannot be"
+                + " used again. Join as a new member with an empty data directory."));
     }
 
-    /** There is no room for what others have in the place of what is damaged. */
-    private void isTooMuch(long fromIndex) {
+    /** Fails the repair because the replacement entries do not fit into memory. */
+    private void failOversized(long fromIndex) {
         end(new InvalidDataException(
-                ("The log in %s is damaged, and what others have in its place, from entry %d on, is"
-                                + " more than the %d KiB that this process can put back at once. Start it with a larger heap, up"
-                                + " to 4 GiB (-Xmx); or remove member %s from its cluster, and join as a new one, with a data"
-                                + " directory of its own.")
-                        .formatted(directory.path(), fromIndex, mostGathered >> 10, identity.member())));
+                ("The log in %s is corrupt, and the replacement entries from index %d on exceed the %d KiB that"
+                        + " this process can repair at once. Restart it with a larger heap, up to 4 GiB (-Xmx), or"
+                        + " remove member %s from its cluster and join as a new member with an empty data"
+                        + " directory.")
+                        .formatted(directory.path(), fromIndex, maxBufferedBytes >> 10, identity.member())));
     }
 
-    /** Nobody will help this member before its options are others, or its version. */
+    /**
+     * Fails the repair if a peer rejected this member's options or version, since no member will help until they
+     * change.
+     */
     private boolean endIfRefused(ConnectionHandler.CloseReason reason) {
         boolean isFinal = reason.refusal() == Verdict.Code.OPTIONS || reason.refusal() == Verdict.Code.LEVEL;
         if (isFinal) {
             end(new InvalidDataException("The log in " + directory.path()
-                    + " is damaged, and others have what is missing, but refuse this member: " + reason.detail()));
+                    + " is corrupt and cannot be repaired, because another member refused the connection: "
+                    + reason.detail()));
         }
         return isFinal;
     }
 
-    /** Something could not be written. */
+    /** Fails the repair after a local I/O error. */
     private void failed(IOException cause) {
         end(new InvalidDataException(String.valueOf(cause.getMessage()), cause));
     }
 
-    /** Asks for what is to be got next. */
+    /** Requests the next missing data, or finishes the repair. */
     private void proceed() {
         if (closed) {
             return;
@@ -233,13 +250,13 @@ public final class StartupRepair {
                 findTerm();
             } else if (missing == null) {
                 log.info(
-                        "The log of member {} is whole again.",
+                        "Repaired the log of member {}.",
                         identity.member().brief());
                 end(null);
             } else if (missing.isForLeader() && isVoteLost) {
-                end(new InvalidDataException("In " + directory.path() + " term and vote are lost, and so is the log's"
-                        + " end: nobody can say what member " + identity.member() + " had acknowledged. Join as a new"
-                        + " member, with an empty directory, in the place of this one."));
+                end(new InvalidDataException("The term, the vote and the end of the log are all lost in "
+                        + directory.path() + ", so it is unknown which entries member " + identity.member()
+                        + " acknowledged. Join as a new member, with an empty directory, to replace this one."));
             } else {
                 ask(missing);
             }
@@ -249,21 +266,21 @@ public final class StartupRepair {
     }
 
     private void findTerm() throws IOException {
-        if (helper != null) {
-            helper.end();
-            helper = null;
+        if (peer != null) {
+            peer.end();
+            peer = null;
         }
         SafeTermFinder poll = new SafeTermFinder(identity.member(), repair.configurations());
-        PeerTermFetcher begun = new PeerTermFetcher(loop, new Asker(poll), patienceNanos, poll, addresses);
-        inquiry = begun;
+        PeerTermFetcher begun = new PeerTermFetcher(loop, new TermFetcherOwner(poll), timeoutNanos, poll, addresses);
+        termFetcher = begun;
         begun.ask();
     }
 
-    /** Has members asked for their term. */
-    private final class Asker implements PeerTermFetcher.Owner {
+    /** Connects the {@link PeerTermFetcher} to this repair. */
+    private final class TermFetcherOwner implements PeerTermFetcher.Owner {
         private final SafeTermFinder poll;
 
-        Asker(SafeTermFinder poll) {
+        TermFetcherOwner(SafeTermFinder poll) {
             this.poll = poll;
         }
 
@@ -296,19 +313,19 @@ public final class StartupRepair {
     }
 
     private void ask(LogRepair.Missing missing) {
-        if (inVain >= addresses.size() && tooMuchFrom > 0) {
-            isTooMuch(tooMuchFrom);
+        if (failedAttempts >= addresses.size() && oversizedFrom > 0) {
+            failOversized(oversizedFrom);
             return;
         }
-        if (inVain >= addresses.size()) {
-            inVain = 0;
-            loop.schedule(patienceNanos / 4, this::proceed);
+        if (failedAttempts >= addresses.size()) {
+            failedAttempts = 0;
+            loop.schedule(timeoutNanos / 4, this::proceed);
             return;
         }
-        Helper asked = helper;
+        Peer asked = peer;
         if (asked == null) {
-            asked = new Helper(addresses.get(turn));
-            helper = asked;
+            asked = new Peer(addresses.get(turn));
+            peer = asked;
         }
         asked.ask(missing);
     }
@@ -317,7 +334,7 @@ public final class StartupRepair {
         try {
             learnAddresses(Configuration.decode(configuration.payload()).servers());
         } catch (IllegalArgumentException e) {
-            log.say(Level.DEBUG, e, "{} can't be read here.", configuration);
+            log.say(Level.DEBUG, e, "Could not decode the configuration in {}.", configuration);
         }
     }
 
@@ -329,62 +346,62 @@ public final class StartupRepair {
         }
     }
 
-    private void given(boolean isOfUse) {
+    private void attemptFinished(boolean isUseful) {
         if (repair.progress() > progress) {
             progress = repair.progress();
             furthest = 0;
             steps.incrementAndGet();
-            inVain = 0;
-            dropped = 0;
-            tooMuchFrom = 0;
+            failedAttempts = 0;
+            compactedReplies = 0;
+            oversizedFrom = 0;
         }
-        if (!isOfUse) {
-            inVain++;
+        if (!isUseful) {
+            failedAttempts++;
             turn = (turn + 1) % addresses.size();
-            if (helper != null) {
-                helper.end();
-                helper = null;
+            if (peer != null) {
+                peer.end();
+                peer = null;
             }
         }
         proceed();
     }
 
-    /** Another member that is asked. */
-    private final class Helper implements ConnectionHandler {
+    /** The connection to the member that is being asked for repair data. */
+    private final class Peer implements ConnectionHandler {
         private final Connection connection;
         private LogRepair.@Nullable Missing missing;
 
-        /** What has come, from the first that was asked for. */
+        /** The entries received so far, starting at the first requested index. */
         private final List<LogEntry> entries = new ArrayList<>();
 
-        /** Of these, but for those that are not damaged here. */
+        /** The size of the received entries, excluding those that are intact locally. */
         private long bytes;
 
-        /** Of all of them. */
-        private long gathered;
+        /** The size of all received entries. */
+        private long bufferedBytes;
 
-        /** How often the next ones were refused, one time after the other. */
-        private int refusals;
+        /** The number of rejections while fetching the current range. */
+        private int rejections;
 
         private long fromIndex;
         private long toIndex;
         private long termBefore;
 
         /**
-         * It leads, and does not have what is missing. So that was not committed, and what it has takes its place, as far as this log went: see
-         * {@link LogRepair#replace}.
+         * Whether the peer is the leader and lacks the missing entries. They were then never committed, so the leader's
+         * entries replace them, up to where this log ended. See {@link LogRepair#replace}.
          */
         private boolean isReplacing;
 
-        /** Its snapshot, where nobody has the entries any more. */
+        /** Fetches the peer's snapshot if no member has the entries any more. */
         private @Nullable StartupSnapshotFetcher snapshot;
 
         private long requestId;
         private boolean isOpen;
         private boolean isOver;
-        private EventLoop.@Nullable Timer patience;
+        private EventLoop.@Nullable Timer timeout;
 
-        Helper(String address) {
+        Peer(String address) {
             connection = environment.transport().connect(address, hello, PeerConnections.on(loop, this));
         }
 
@@ -397,37 +414,37 @@ public final class StartupRepair {
         private void ask(long from, long to) {
             entries.clear();
             bytes = 0;
-            gathered = 0;
-            refusals = 0;
+            bufferedBytes = 0;
+            rejections = 0;
             fromIndex = from;
             toIndex = to;
-            askOn();
+            requestNext();
         }
 
-        private void askOn() {
+        private void requestNext() {
             send(new Packet.ReadStored(requestId + 1, fromIndex + entries.size(), toIndex));
         }
 
-        /** @param request has the next id */
+        /** @param request must carry the next request id */
         private void send(Packet request) {
-            waitOn();
+            restartTimeout();
             if (isOpen) {
                 requestId++;
                 connection.send(NodeResources.GROUP, request);
             }
         }
 
-        private void waitOn() {
-            if (patience != null) {
-                patience.cancel();
+        private void restartTimeout() {
+            if (timeout != null) {
+                timeout.cancel();
             }
-            patience = loop.schedule(patienceNanos, this::fail);
+            timeout = loop.schedule(timeoutNanos, this::fail);
         }
 
         void end() {
             isOver = true;
-            if (patience != null) {
-                patience.cancel();
+            if (timeout != null) {
+                timeout.cancel();
             }
             if (snapshot != null) {
                 snapshot.close();
@@ -437,7 +454,7 @@ public final class StartupRepair {
 
         private void fail() {
             if (!isOver) {
-                given(false);
+                attemptFinished(false);
             }
         }
 
@@ -445,7 +462,7 @@ public final class StartupRepair {
         public void opened(Connection opened, Verdict.Welcome welcome) {
             isOpen = true;
             if (!isOver) {
-                askOn();
+                requestNext();
             }
         }
 
@@ -466,15 +483,17 @@ public final class StartupRepair {
             }
         }
 
-        /** What it has just appended can't be read yet. */
+        /**
+         * Retries after a rejection, because the peer may not yet be able to read entries that it has just appended.
+         */
         private void refused() {
-            refusals++;
-            if (entries.isEmpty() || refusals > MOST_REFUSALS) {
+            rejections++;
+            if (entries.isEmpty() || rejections > MAX_REJECTIONS) {
                 fail();
             } else {
-                loop.schedule(patienceNanos / MOST_REFUSALS, () -> {
+                loop.schedule(timeoutNanos / MAX_REJECTIONS, () -> {
                     if (!isOver) {
-                        askOn();
+                        requestNext();
                     }
                 });
             }
@@ -485,7 +504,7 @@ public final class StartupRepair {
                     || stored.entries().isEmpty()
                     || stored.termBefore() == entries.get(entries.size() - 1).term();
             if (!isSameLog) {
-                fail(); // it has cut what it gave before
+                fail(); // the peer has truncated entries that it sent earlier
                 return;
             }
             if (entries.isEmpty()) {
@@ -498,12 +517,12 @@ public final class StartupRepair {
                 }
                 entries.add(entry);
                 bytes += entry.index() < missing().lostFrom() ? 0 : entry.length();
-                gathered += entry.length();
+                bufferedBytes += entry.length();
             }
-            has(gathered);
+            recordReceived(bufferedBytes);
             boolean mayReplace = stored.leadsInTerm() >= repair.term();
-            if (gathered > mostGathered) {
-                takeMuch(mayReplace);
+            if (bufferedBytes > maxBufferedBytes) {
+                takeOversized(mayReplace);
                 return;
             }
             long next = fromIndex + entries.size();
@@ -511,13 +530,13 @@ public final class StartupRepair {
             boolean isComplete =
                     next > toIndex || (isReplacing && bytes >= missing().mostBytes());
             if (isReplacing && !mayReplace) {
-                send(new Packet.TermQuery(requestId + 1)); // it may know where the leader is
+                send(new Packet.TermQuery(requestId + 1)); // the peer may know the leader's address
             } else if (isComplete && !endsBefore) {
                 put(mayReplace, stored.lastIndex());
             } else if (!stored.entries().isEmpty()) {
-                askOn();
+                requestNext();
             } else if (stored.lastIndex() >= next) {
-                isDropped();
+                onCompacted();
             } else if (mayReplace) {
                 replace(stored.lastIndex());
             } else {
@@ -525,38 +544,41 @@ public final class StartupRepair {
             }
         }
 
-        /** More than fits into memory at once. */
-        private void takeMuch(boolean mayReplace) {
+        /** Handles a range that does not fit into memory at once. */
+        private void takeOversized(boolean mayReplace) {
             if (isReplacing && !mayReplace) {
                 fail();
             } else if (!isReplacing) {
-                tooMuchFrom = fromIndex;
+                oversizedFrom = fromIndex;
                 askForSnapshot(toIndex);
             } else if (entries.size() == 1 || !missing().mayComeInParts()) {
-                isTooMuch(fromIndex);
+                failOversized(fromIndex);
             } else {
                 try {
-                    given(repair.replaceInPart(fromIndex, termBefore, entries));
+                    attemptFinished(repair.replaceInPart(fromIndex, termBefore, entries));
                 } catch (IOException e) {
                     failed(e);
                 }
             }
         }
 
-        /** Others may still have it. Where nobody has, snapshots have taken its place, and so one does here. */
-        private void isDropped() {
-            dropped++;
-            if (dropped <= addresses.size()) {
+        /**
+         * Handles entries that the peer has compacted. Another member may still have them. If none does, a snapshot
+         * replaces them here too.
+         */
+        private void onCompacted() {
+            compactedReplies++;
+            if (compactedReplies <= addresses.size()) {
                 fail();
             } else if (repair.isGone(fromIndex)) {
-                dropped = 0;
-                given(true);
+                compactedReplies = 0;
+                attemptFinished(true);
             } else {
                 askForSnapshot(fromIndex);
             }
         }
 
-        /** That stands for all up to an entry at least. */
+        /** Requests a snapshot that covers at least the given index. */
         private void askForSnapshot(long index) {
             entries.clear();
             snapshot = new StartupSnapshotFetcher(repair, log);
@@ -573,18 +595,18 @@ public final class StartupRepair {
                 } else if (copy.isComplete()) {
                     copy.install();
                     snapshot = null;
-                    given(true);
+                    attemptFinished(true);
                 } else {
-                    has(copy.received());
+                    recordReceived(copy.received());
                     Packet next = copy.next(requestId + 1);
                     if (next == null) {
-                        waitOn();
+                        restartTimeout();
                     } else {
                         send(next);
                     }
                 }
             } catch (CorruptLogException e) {
-                log.info("A snapshot came damaged: {}", e.getMessage());
+                log.info("Received a corrupt snapshot: {}", e.getMessage());
                 fail();
             } catch (IOException e) {
                 failed(e);
@@ -593,10 +615,10 @@ public final class StartupRepair {
 
         private void put(boolean mayReplace, long lastIndex) {
             try {
-                boolean isOfUse =
+                boolean isUseful =
                         isReplacing ? repair.replace(fromIndex, termBefore, entries) : repair.put(termBefore, entries);
-                if (isOfUse || isReplacing || !mayReplace) {
-                    given(isOfUse);
+                if (isUseful || isReplacing || !mayReplace) {
+                    attemptFinished(isUseful);
                 } else {
                     replace(lastIndex);
                 }

@@ -17,7 +17,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What others hear at the member's address meanwhile: only those that mend theirs are welcome. */
+/**
+ * Accepts connections at the member's address during {@link StartupRepair}. It admits only members that are repairing
+ * their own logs, and serves them stored entries.
+ */
 public final class StartupRepairAcceptor implements Transport.Acceptor {
     private final EventLoop loop;
     private final Identity identity;
@@ -32,7 +35,7 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
         this.incarnation = incarnation;
     }
 
-    /** Called on the loop. */
+    /** Sets the log to serve entries from. Called on the event loop. */
     void attach(LogRepair opened) {
         repair = opened;
     }
@@ -46,15 +49,15 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
     public Verdict greet(Hello hello) {
         ClusterId cluster = identity.cluster();
         MemberId member = identity.member();
-        boolean isMending =
+        boolean isRepairing =
                 hello.sender() == null && hello.isOfMember() && hello.cluster().equals(cluster);
         if (hello.incarnation() == incarnation) {
-            return new Verdict.Refusal(Verdict.Code.ITSELF, "A member has no need to connect to itself.");
+            return new Verdict.Refusal(Verdict.Code.ITSELF, "A member cannot connect to itself.");
         }
-        if (!isMending) {
+        if (!isRepairing) {
             return new Verdict.Refusal(
                     Verdict.Code.CLOSED,
-                    "Member " + member.brief() + " is only just starting: its log is being repaired; try again.");
+                    "Member " + member.brief() + " is still starting: its log is being repaired. Retry later.");
         }
         return new Verdict.Welcome(highestLevel, cluster, member, 0, incarnation, 0);
     }
@@ -64,7 +67,7 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
         return PeerConnections.on(loop, new ConnectionHandler() {
             @Override
             public void opened(Connection opened, Verdict.Welcome welcome) {
-                // Only for the end that connected.
+                // Called only on the side that opened the connection.
             }
 
             @Override
@@ -78,12 +81,12 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
 
             @Override
             public void closed(Connection old, CloseReason reason) {
-                // Nothing is kept for it.
+                // There is no per-connection state to release.
             }
         });
     }
 
-    /** @param level the highest protocol level that whoever asks knows: what it could not read does it no good */
+    /** @param level the requester's highest protocol level; entries that it could not read are not served */
     private Packet answer(Packet.ReadStored read, int level) {
         LogRepair stored = repair;
         try {

@@ -8,15 +8,18 @@ import dev.pando.transport.Packet;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Another member's snapshot, on its way to one whose log lacks what everybody else has dropped. Owned by the repair's loop. */
+/**
+ * Fetches another member's snapshot during {@link StartupRepair}, when the local log lacks entries that all other
+ * members have compacted. Runs on the repair's event loop.
+ */
 final class StartupSnapshotFetcher {
     private final LogRepair repair;
     private final MemberLogger log;
     private Packet.@Nullable SnapshotOffer offer;
     private SnapshotStore.@Nullable Transfer transfer;
 
-    /** Where what was asked for ends; it may come in several pieces. */
-    private long askedTo;
+    /** The end of the requested range, which may arrive in several chunks. */
+    private long requestedTo;
 
     StartupSnapshotFetcher(LogRepair repair, MemberLogger log) {
         this.repair = repair;
@@ -24,9 +27,9 @@ final class StartupSnapshotFetcher {
     }
 
     /**
-     * What the other member has said.
+     * Handles a packet from the other member.
      *
-     * @return false if it makes no sense
+     * @return false if the packet is unexpected or invalid
      */
     boolean take(Packet packet) throws IOException {
         if (packet instanceof Packet.SnapshotOffer offered && offer == null) {
@@ -34,23 +37,23 @@ final class StartupSnapshotFetcher {
             SnapshotStore.Transfer begun = repair.receive(
                     new SnapshotStore.Snapshot(offered.point(), offered.snapshot(), offered.fileBytes()));
             transfer = begun;
-            askedTo = begun.received();
+            requestedTo = begun.received();
             return true;
         }
         SnapshotStore.Transfer open = transfer;
         Packet.SnapshotOffer offered = offer;
-        if (!(packet instanceof Packet.SnapshotPiece piece) || open == null || offered == null) {
+        if (!(packet instanceof Packet.SnapshotPiece chunk) || open == null || offered == null) {
             return false;
         }
-        long after = open.received() + piece.bytes().remaining();
-        if (piece.position() != open.received() || after == open.received() || after > offered.fileBytes()) {
+        long after = open.received() + chunk.bytes().remaining();
+        if (chunk.position() != open.received() || after == open.received() || after > offered.fileBytes()) {
             return false;
         }
-        open.append(piece.bytes().duplicate());
+        open.append(chunk.bytes().duplicate());
         return true;
     }
 
-    /** Bytes. */
+    /** Returns the number of bytes received. */
     long received() {
         return transfer == null ? 0 : transfer.received();
     }
@@ -59,35 +62,35 @@ final class StartupSnapshotFetcher {
         return offer != null && transfer != null && transfer.received() == offer.fileBytes();
     }
 
-    /** Asks for the next bytes; null while some are still to come that were asked for. */
+    /** Returns the request for the next bytes, or null while requested bytes are still outstanding. */
     @Nullable Packet next(long requestId) {
-        if (offer == null || transfer == null || transfer.received() < askedTo) {
+        if (offer == null || transfer == null || transfer.received() < requestedTo) {
             return null;
         }
-        long position = askedTo;
-        askedTo = Math.min(offer.fileBytes(), position + Packet.SnapshotRead.MAX_BYTES);
+        long position = requestedTo;
+        requestedTo = Math.min(offer.fileBytes(), position + Packet.SnapshotRead.MAX_BYTES);
         return new Packet.SnapshotRead(requestId, offer.snapshot(), position, Packet.SnapshotRead.MAX_BYTES);
     }
 
-    /** All of it is here: if it is right the log may begin after it. */
+    /** Verifies the complete snapshot and installs it, so that the log may start after it. */
     void install() throws IOException {
         if (transfer == null) {
-            throw new IllegalStateException("Nothing was offered yet.");
+            throw new IllegalStateException("No snapshot has been offered yet.");
         }
         SnapshotPoint point = transfer.complete();
         repair.install(point);
         log.info(
-                "What is missing from the log was dropped by the others; the snapshot of entry {} stands for it.",
+                "Installed a snapshot up to index {} in place of log entries that other members have compacted.",
                 point.index());
     }
 
-    /** It is not gone on with now. */
+    /** Stops the transfer. */
     void close() {
         if (transfer != null) {
             try {
                 transfer.close();
             } catch (IOException e) {
-                log.info("What was received of a snapshot could not be closed: {}", e.toString());
+                log.info("Could not close a partly received snapshot: {}", e.toString());
             }
         }
     }

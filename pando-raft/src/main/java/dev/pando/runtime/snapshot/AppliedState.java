@@ -17,8 +17,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log comes to at one index, besides what users make of it: made of the snapshot before, and of the entries after
- * that. So a snapshot holds what was so at its index, and nothing of what has been applied since (S26, S7).
+ * The state that Pando itself derives from the log at one index: client sessions, the configuration and the removed
+ * members. It excludes application state. It is built from the previous snapshot plus the entries after it, so a
+ * snapshot holds the state at its own index and nothing that was applied later.
  */
 public final class AppliedState {
     private static final int READ_BYTES = 1 << 20;
@@ -39,17 +40,17 @@ public final class AppliedState {
         configuration = point.configuration();
     }
 
-    /** Of a log without an entry. */
+    /** Returns the state of an empty log. */
     public static AppliedState beginning() {
         return new AppliedState(SnapshotPoint.NONE, new SessionTable());
     }
 
-    /** As of a snapshot. */
+    /** Returns the state at a snapshot's index. */
     public static AppliedState of(SnapshotPoint point, SessionTable sessions) {
         return new AppliedState(point, sessions);
     }
 
-    /** As of the current snapshot, or of the beginning of the log where there is none. */
+    /** Returns the state at the current snapshot, or that of an empty log if there is no snapshot. */
     static AppliedState ofSnapshot(SnapshotStore snapshots) throws IOException {
         try (SnapshotStore.Reader reader = snapshots.open()) {
             return reader == null
@@ -59,9 +60,9 @@ public final class AppliedState {
     }
 
     /**
-     * As of an index, all entries up to which are committed and durable.
+     * Returns the state at an index. All entries up to that index must be committed and durable.
      *
-     * @return null if a snapshot that goes further has become current meanwhile
+     * @return null if a snapshot beyond that index has become current in the meantime
      */
     static @Nullable AppliedState at(long index, LogStore store) throws IOException {
         while (true) {
@@ -69,14 +70,14 @@ public final class AppliedState {
             if (state.index > index) {
                 return null;
             }
-            if (state.readOn(index, store)) {
+            if (state.replayTo(index, store)) {
                 return state;
             }
         }
     }
 
-    /** False if entries were dropped meanwhile: there is a newer snapshot. */
-    private boolean readOn(long to, LogStore store) throws IOException {
+    /** Applies stored entries up to an index. Returns false if a newer snapshot has caused them to be compacted. */
+    private boolean replayTo(long to, LogStore store) throws IOException {
         while (index < to) {
             List<LogEntry> entries = store.read(index + 1, to, READ_BYTES);
             if (entries.isEmpty()) {
@@ -89,7 +90,7 @@ public final class AppliedState {
         return true;
     }
 
-    /** The next entries. */
+    /** Applies the entries that directly follow the current index. */
     public void apply(EntryRun run) {
         sessions.apply(run);
         LogEntry entry = run.last();

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes snapshots of what users have made of the log, and then drops what they cover (§5.1). What is asked for begins on the
- * node's loop; content is written on the snapshots' loop, one snapshot after the other, so that neither holds anything up.
+ * Takes snapshots of application state and then compacts the log entries that they cover (§5.1). Requests start on the
+ * node's event loop. Snapshots are written one at a time on the snapshot loop, so writing never blocks the node.
  */
 public final class LogCompactor {
     private final NodeContext node;
@@ -29,10 +29,13 @@ public final class LogCompactor {
     private final NodeResources parts;
     private final LogStore store;
 
-    /** Whose last entry is not durable here yet. The node's loop's. */
+    /** Requests whose last entry is not yet durable on this member. Used only on the node's event loop. */
     private final List<Request> waiting = new ArrayList<>();
 
-    /** What the log was last allowed to be dropped up to, and the snapshot of then. The node's loop's. */
+    /**
+     * The index of the previous snapshot, up to which the log may always be compacted. Used only on the node's event
+     * loop, as is the index of the current snapshot below.
+     */
     private long formerSnapshotIndex;
 
     private long snapshotIndex;
@@ -40,21 +43,23 @@ public final class LogCompactor {
     /** Takes a snapshot. Called on the snapshots' loop. */
     public interface Taking {
         /**
-         * @return whether it is current now
-         * @throws RuntimeException if what is the user's in it has failed
+         * Writes the snapshot and makes it current.
+         *
+         * @return whether the new snapshot is now the current one
+         * @throws RuntimeException if application code failed while the snapshot was written
          */
         boolean take(SnapshotStore snapshots) throws IOException;
 
-        /** Whether what is written already takes room on the disk. */
-        default boolean holdsRoom() {
+        /** Returns whether content has already been written and occupies disk space. */
+        default boolean usesDiskSpace() {
             return false;
         }
 
-        /** Deletes what is written already, in place of {@link #take}. Called on the snapshots' loop. */
-        default void giveUp() throws IOException {}
+        /** Deletes the content written so far. Called on the snapshot loop instead of {@link #take}. */
+        default void abandon() throws IOException {}
     }
 
-    /** A snapshot that somebody wants. */
+    /** A pending request for a snapshot. */
     private record Request(long until, Taking taking, CompletableFuture<Void> done) {}
 
     public LogCompactor(
@@ -74,30 +79,32 @@ public final class LogCompactor {
         formerSnapshotIndex = snapshotIndex;
     }
 
-    /** Of a log that its user compacts. On the node's loop. */
+    /** Starts a snapshot of events that the application supplies. Called on the node's event loop. */
     public void begin(long until, Iterable<byte[]> events, CompletableFuture<Void> done) {
         begin(until, snapshots -> write(until, events, snapshots), done);
     }
 
     /**
-     * Takes a snapshot when its last entry is durable here, and drops what it covers. On the node's loop.
+     * Takes a snapshot once its last entry is durable on this member, then compacts the entries that it covers. Called
+     * on the node's event loop.
      *
-     * @param done completes on the delivery loop
+     * @param done completes on the callback loop
      */
     public void begin(long until, Taking taking, CompletableFuture<Void> done) {
         if (until > node.appliedIndex()) {
             complete(
                     done,
                     new IllegalArgumentException(
-                            "The log can't be compacted up to " + until + ": this member has applied it up" + " to "
-                                    + node.appliedIndex() + " only. Nothing has changed."));
+                            "Cannot compact the log up to index " + until
+                                    + ": this member has only applied it up to index "
+                                    + node.appliedIndex() + ". Nothing has changed."));
             return;
         }
         waiting.add(new Request(until, taking, done));
         proceed();
     }
 
-    /** More is durable. On the node's loop. */
+    /** Starts the requests whose last entry is now durable. Called on the node's event loop. */
     public void proceed() {
         if (waiting.isEmpty()) {
             return;
@@ -110,24 +117,24 @@ public final class LogCompactor {
     }
 
     /**
-     * The log lacks room. A snapshot that is written, and waits for the log to be durable, would wait for ever if it were what takes the
-     * room. On the node's loop.
+     * Abandons written snapshots that are waiting for the log to become durable, because the disk is full. Such a
+     * snapshot would wait forever if it occupied the space that the log needs. Called on the node's event loop.
      */
     public void giveWay() {
-        List<Request> inTheWay =
-                waiting.stream().filter(request -> request.taking().holdsRoom()).toList();
-        waiting.removeAll(inTheWay);
-        inTheWay.forEach(request -> parts.snapshotLoop().execute(() -> giveUp(request)));
+        List<Request> usingSpace =
+                waiting.stream().filter(request -> request.taking().usesDiskSpace()).toList();
+        waiting.removeAll(usingSpace);
+        usingSpace.forEach(request -> parts.snapshotLoop().execute(() -> abandon(request)));
     }
 
-    private void giveUp(Request request) {
+    private void abandon(Request request) {
         try {
-            request.taking().giveUp();
+            request.taking().abandon();
             node.loop().execute(listener::roomMade);
             complete(
                     request.done(),
-                    new NotDoneException("The log needs the room that the snapshot up to " + request.until()
-                            + " had taken. Nothing has changed."));
+                    new NotDoneException("The snapshot up to index " + request.until()
+                            + " was discarded because the log needs its disk space. Nothing has changed."));
         } catch (IOException e) {
             complete(request.done(), MemberLoops.storageFailed(e));
             node.loop().execute(() -> node.storageFailed(e));
@@ -137,7 +144,7 @@ public final class LogCompactor {
     private void take(Request request) {
         try {
             if (request.taking().take(store.snapshots())) {
-                node.loop().execute(() -> drop(request.done()));
+                node.loop().execute(() -> compact(request.done()));
             } else {
                 complete(request.done(), null);
             }
@@ -145,18 +152,18 @@ public final class LogCompactor {
             complete(
                     request.done(),
                     new NotDoneException(
-                            "There is no room for a snapshot: " + e.getMessage() + " Nothing has changed.", e));
-        } catch (CorruptLogException e) { // what it is made of, before anything was written
+                            "Not enough disk space for a snapshot: " + e.getMessage() + " Nothing has changed.", e));
+        } catch (CorruptLogException e) { // in the snapshot's input; nothing has been written yet
             corruption.found(e, () -> parts.snapshotLoop().execute(() -> take(request)));
         } catch (IOException e) {
             complete(request.done(), MemberLoops.storageFailed(e));
             node.loop().execute(() -> node.storageFailed(e));
         } catch (RuntimeException e) {
-            complete(request.done(), e); // the user's events
+            complete(request.done(), e); // thrown by application code
         }
     }
 
-    /** Whether a new snapshot is current. */
+    /** Writes a snapshot of events. Returns whether it became the current snapshot. */
     private boolean write(long until, Iterable<byte[]> events, SnapshotStore snapshots) throws IOException {
         SnapshotStore.Snapshot current = snapshots.current();
         if (current != null && current.point().index() >= until) {
@@ -173,14 +180,14 @@ public final class LogCompactor {
     }
 
     /**
-     * Drops what the current snapshot covers. A leader keeps what a follower that answers still needs, until the next time: so the
-     * log never holds more than what came since the snapshot before, and nobody has to fetch a snapshot for being a little
-     * behind (L10).
+     * Compacts the entries that the current snapshot covers. A leader keeps entries that a responsive follower still
+     * needs, but only until the next snapshot. So the log never holds more than the entries since the previous
+     * snapshot, and a follower that lags slightly does not have to fetch a snapshot.
      */
-    private void drop(CompletableFuture<Void> done) {
+    private void compact(CompletableFuture<Void> done) {
         SnapshotStore.Snapshot current = store.snapshots().current();
         if (current == null || node.isStopped()) {
-            return; // whoever asked hears that the member has stopped
+            return; // the caller is notified that the member has stopped
         }
         if (current.point().index() > snapshotIndex) {
             formerSnapshotIndex = snapshotIndex;
@@ -205,7 +212,7 @@ public final class LogCompactor {
         });
     }
 
-    /** Up to where all followers that answer have the log; where this member does not lead, everything. */
+    /** Returns the lowest match index of the responsive followers, or {@code Long.MAX_VALUE} if there are none. */
     private long neededAfter() {
         long least = Long.MAX_VALUE;
         for (FollowerStatus follower : node.core().followers()) {
@@ -216,7 +223,7 @@ public final class LogCompactor {
         return least;
     }
 
-    /** Away from the node's loop; null for success. */
+    /** Completes the future on the callback loop, off the node's event loop. A null failure means success. */
     private void complete(CompletableFuture<Void> done, @Nullable RuntimeException failure) {
         parts.callbackLoop().execute(() -> {
             if (failure == null) {

@@ -20,11 +20,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in a snapshot, as bytes ({@code docs/storage-format.md}): first the sessions as of its index (S26), then what the
- * user gave, event by event, or the results of commands and the state of each machine.
+ * Encodes and decodes the content of a snapshot ({@code docs/reference/storage-format.md}). The client sessions at the
+ * snapshot's index come first. They are followed either by the events that the application supplied, or by the cached
+ * command results and the state of each state machine.
  */
 public final class SnapshotCodec {
-    /** No event has more bytes. */
+    /** The maximum size of one event. */
     static final int MAX_EVENT_BYTES = 64 << 20;
 
     private static final int FORMAT = 2;
@@ -35,16 +36,16 @@ public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** What a machine is called in a snapshot, and what it writes there. */
+    /** A state machine's name in the snapshot, and the view that writes its state. */
     public record Content(String name, StateMachine.View view) {}
 
-    /** Writes all of it, of a log that its user compacts. */
+    /** Writes a complete snapshot of events that the application supplies. */
     static void write(SnapshotStore.Writer writer, SessionTable sessions, Iterable<byte[]> events) throws IOException {
         DataOutputStream out = begin(writer, sessions, OF_EVENTS);
         for (byte[] event : events) {
             if (event.length > MAX_EVENT_BYTES) {
-                throw new IllegalArgumentException("An event of a snapshot has " + event.length
-                        + " bytes, and none may have more than " + MAX_EVENT_BYTES + ": make several of it.");
+                throw new IllegalArgumentException("A snapshot event has " + event.length
+                        + " bytes, but the limit is " + MAX_EVENT_BYTES + ". Split it into several events.");
             }
             out.writeInt(event.length);
             out.write(event);
@@ -53,7 +54,7 @@ public final class SnapshotCodec {
         out.flush();
     }
 
-    /** Writes all of it, of a log that belongs to machines. */
+    /** Writes a complete snapshot of state machines. */
     public static void write(
             SnapshotStore.Writer writer,
             SessionTable sessions,
@@ -77,7 +78,8 @@ public final class SnapshotCodec {
             } catch (StorageException e) {
                 throw e;
             } catch (IOException e) {
-                throw new UncheckedIOException("The machine '" + machine.name() + "' could not write its state.", e);
+                throw new UncheckedIOException(
+                        "State machine '" + machine.name() + "' failed to write its snapshot.", e);
             }
             blocks.end();
         }
@@ -93,7 +95,7 @@ public final class SnapshotCodec {
         return out;
     }
 
-    /** What a machine writes, of a length that nobody knows beforehand: blocks, and an empty one. */
+    /** Frames a state machine's output, whose length is unknown in advance, as blocks that end with an empty one. */
     private static final class Blocks extends OutputStream {
         private final DataOutputStream out;
         private final byte[] block = new byte[BUFFER_BYTES];
@@ -197,39 +199,41 @@ public final class SnapshotCodec {
         }
     }
 
-    /** Content that is read from its beginning. For one thread. */
+    /** Reads a snapshot's content sequentially from the start. Not thread-safe. */
     public static final class Input {
         private final DataInputStream in;
 
-        /** Machines that are still to come. */
+        /** The number of state machines not yet read. */
         private int machinesLeft;
 
-        /** @throws StorageException if it is of a format that this version does not know */
+        /** @throws StorageException if this version does not support the snapshot's format */
         public Input(SnapshotStore.Reader reader) throws IOException {
             in = new DataInputStream(new java.io.BufferedInputStream(stream(reader), BUFFER_BYTES));
             int format = in.readUnsignedByte();
             if (format != FORMAT) {
-                throw new StorageException("The content of the snapshot up to "
-                        + reader.snapshot().point().index() + " has format " + format + ", and this version knows "
-                        + FORMAT + " only: another one wrote it.");
+                throw new StorageException("The snapshot up to index "
+                        + reader.snapshot().point().index() + " has content format " + format
+                        + ", but this version supports only format " + FORMAT
+                        + ". It was written by a different version of Pando.");
             }
         }
 
-        /** Comes first. */
+        /** Reads the client sessions. Must be called first. */
         public SessionTable sessions() throws IOException {
             return readSessions(in);
         }
 
-        /** Comes after the sessions: whether it is of machines. If not, events come next. */
+        /** Returns whether the snapshot holds state machines rather than events. Call after {@link #sessions}. */
         public boolean isOfMachines() throws IOException {
             int of = in.readUnsignedByte();
             if (of != OF_EVENTS && of != OF_MACHINES) {
-                throw new StorageException("A snapshot is of a kind that this version does not know: " + of + ".");
+                throw new StorageException(
+                        "The snapshot has content type " + of + ", which this version of Pando does not support.");
             }
             return of == OF_MACHINES;
         }
 
-        /** Come first in what is of machines. */
+        /** Reads the cached command results, which come first in a snapshot of state machines. */
         public ResultCache results() throws IOException {
             ResultCache results = new ResultCache();
             int count = in.readInt();
@@ -242,31 +246,34 @@ public final class SnapshotCodec {
             return results;
         }
 
-        /** The name of the next machine, whose content comes then; null at the end, when all of it has been found sound. */
+        /**
+         * Returns the name of the next state machine, whose {@link #content} follows. Returns null at the end, when the
+         * whole snapshot has been verified.
+         */
         public @Nullable String machine() throws IOException {
             if (machinesLeft == 0) {
-                checkIsOver();
+                checkAtEnd();
                 return null;
             }
             machinesLeft--;
             return in.readUTF();
         }
 
-        /** What the machine has written; has to be read to its end. */
+        /** Returns the state that the state machine wrote. The caller must read it to the end. */
         public InputStream content() {
             return new InputStream() {
                 private int left;
-                private boolean isOver;
+                private boolean isAtEnd;
 
                 private boolean hasMore() throws IOException {
-                    if (left == 0 && !isOver) {
+                    if (left == 0 && !isAtEnd) {
                         left = in.readInt();
-                        isOver = left == 0;
+                        isAtEnd = left == 0;
                         if (left < 0 || left > BUFFER_BYTES) {
-                            throw new StorageException("A block of a snapshot claims " + left + " bytes.");
+                            throw new StorageException("A snapshot block has an invalid length: " + left + " bytes.");
                         }
                     }
-                    return !isOver;
+                    return !isAtEnd;
                 }
 
                 @Override
@@ -294,28 +301,28 @@ public final class SnapshotCodec {
             };
         }
 
-        private void checkIsOver() throws IOException {
+        private void checkAtEnd() throws IOException {
             if (in.read() >= 0) {
-                throw new StorageException("A snapshot goes on after its end.");
+                throw new StorageException("The snapshot has unexpected data after the end of its content.");
             }
         }
 
         private byte[] bytes(int length) throws IOException {
             if (length < 0 || length > MAX_EVENT_BYTES) {
-                throw new StorageException("An event of a snapshot claims " + length + " bytes.");
+                throw new StorageException("A snapshot event has an invalid length: " + length + " bytes.");
             }
             byte[] bytes = in.readNBytes(length);
             if (bytes.length < length) {
-                throw new EOFException("A snapshot ends in the middle of an event.");
+                throw new EOFException("The snapshot is truncated: it ends in the middle of an event.");
             }
             return bytes;
         }
 
-        /** The next event; null at the end, when all of it has been found sound. */
+        /** Returns the next event, or null at the end, when the whole snapshot has been verified. */
         public byte @Nullable [] event() throws IOException {
             int length = in.readInt();
             if (length == END) {
-                checkIsOver();
+                checkAtEnd();
                 return null;
             }
             return bytes(length);

@@ -15,131 +15,139 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the snapshot that this member needs, piece by piece, a few of them at a time, and goes on where it broke off: after a
- * lost connection, a new leader, a crash. From whom, {@link SnapshotSourceSelector} says. Owned by the node's loop; the disk is written on
- * the snapshots' loop.
+ * Fetches the snapshot that this member needs in chunks, with several requests in flight. Resumes an interrupted
+ * transfer after a lost connection, a leader change or a crash. {@link SnapshotSourceSelector} chooses the member to
+ * fetch from. Runs on the node's event loop; disk writes run on the snapshot loop.
  */
 final class SnapshotFetcher {
-    /** So many pieces are asked for before the first has come. */
+    /** The maximum number of chunks requested but not yet received. */
     private static final int WINDOW = 4;
 
-    /** So many election timeouts without a piece, and it is asked for anew: elsewhere, if nothing has come from there. */
-    private static final int PATIENCE = 2;
+    /**
+     * Election timeouts without a chunk before a retry, which goes to another member if the source has sent nothing.
+     */
+    private static final int RETRY_ELECTION_TIMEOUTS = 2;
 
-    /** Whoever has given a part is given up after so many: another one's snapshot begins at its start. */
-    private static final int PATIENCE_WITH_PART = 6;
+    /**
+     * Election timeouts without a chunk before abandoning a source that has sent part of its snapshot. This is longer
+     * because another member's snapshot must be fetched from the start.
+     */
+    private static final int PARTIAL_ELECTION_TIMEOUTS = 6;
 
     private final NodeContext node;
     private final SnapshotListener listener;
     private final NodeResources parts;
     private final SnapshotSourceSelector sources = new SnapshotSourceSelector();
-    private final DiskFullBackoff room = DiskFullBackoff.askedSeldom();
-    private final LogThrottle reminder;
+    private final DiskFullBackoff diskFull = DiskFullBackoff.askedSeldom();
+    private final LogThrottle logThrottle;
 
-    /** Who is asked; null if nothing is fetched. */
+    /** The member being fetched from; null if no fetch is in progress. */
     private @Nullable MemberId source;
 
-    private @Nullable String lastRefusal;
+    private @Nullable String lastRejection;
 
     private long minIndex;
     private long requestId;
 
-    /** The question has gone out. */
-    private boolean isAsked;
+    /** Whether the snapshot query has been sent. */
+    private boolean isQuerySent;
 
-    /** What was offered; null before. */
+    /** The snapshot that the source offered; null until the offer arrives. */
     private Packet.@Nullable SnapshotOffer offer;
 
     private SnapshotStore.@Nullable Transfer transfer;
 
-    /** Where the next piece to be asked for begins. */
-    private long askedTo;
+    /** The offset of the next chunk to request. */
+    private long requestedTo;
 
-    /** Where the next piece to be written begins. */
-    private long comeTo;
+    /** The offset of the next chunk to write. */
+    private long receivedTo;
 
-    /** All of it is here, and checked or installed. */
+    /** Whether all chunks have arrived, so that the snapshot is being verified or installed. */
     private boolean isComplete;
 
-    /** Since something came from the source; neither while this member's own disk is waited for, nor while it is cut off itself. */
+    /**
+     * Ticks since the source last sent data. Ticks do not count while this member waits for its own disk or is itself
+     * partitioned from the cluster.
+     */
     private int silentTicks;
 
-    /** What waits for this member's own disk. */
+    /** The number of pending tasks on this member's disk. */
     private int diskTasks;
 
     SnapshotFetcher(NodeContext node, NodeResources parts, SnapshotListener listener) {
         this.node = node;
         this.listener = listener;
         this.parts = parts;
-        this.reminder = new LogThrottle(node.loop());
+        this.logThrottle = new LogThrottle(node.loop());
     }
 
-    /** The rules need a snapshot. Said again as long as they do. */
+    /** Starts or continues a fetch. Called repeatedly for as long as the Raft core needs a snapshot. */
     void fetch(Ready.Fetch wanted) {
         minIndex = wanted.minIndex();
-        MemberId asked = source;
-        if (asked == null && room.isLacking() && !room.mayBeThere(node.loop().nanoTime())) {
+        MemberId current = source;
+        if (current == null && diskFull.isLacking() && !diskFull.mayBeThere(node.loop().nanoTime())) {
             return;
         }
-        if (asked == null) {
+        if (current == null) {
             begin(sources.choose(wanted.source(), node.core().leader()));
-        } else if (isUseless()) {
-            // The leader has taken another one meanwhile, and its own lasts longest.
-            sources.gaveNone(asked, node.core().leader());
-            begin(sources.choose(asked, node.core().leader()));
+        } else if (isOutdated()) {
+            // The leader has taken a newer snapshot in the meantime, and its own snapshot stays usable longest.
+            sources.abandonSource(current, node.core().leader());
+            begin(sources.choose(current, node.core().leader()));
         }
     }
 
-    /** What is being fetched does not reach far enough any more. */
-    private boolean isUseless() {
+    /** Returns whether the snapshot being fetched no longer reaches the required index. */
+    private boolean isOutdated() {
         return offer != null && offer.point().index() < minIndex && !isComplete;
     }
 
     private void begin(MemberId from) {
         end();
         source = from;
-        ask(from);
+        sendQuery(from);
     }
 
-    /** Asks for the snapshot; what came of it before is gone on with. */
-    private void ask(MemberId from) {
-        drop();
+    /** Sends a snapshot query. The transfer resumes after any part received earlier. */
+    private void sendQuery(MemberId from) {
+        cancelRequest();
         requestId = node.nextRequestId();
-        isAsked = node.sendTo(from, new Packet.SnapshotQuery(requestId, minIndex));
+        isQuerySent = node.sendTo(from, new Packet.SnapshotQuery(requestId, minIndex));
     }
 
-    /** Nothing is fetched any more; what came so far stays on disk. */
+    /** Stops fetching. The part received so far stays on disk. */
     private void end() {
-        drop();
+        cancelRequest();
         source = null;
         silentTicks = 0;
     }
 
-    /** Nothing more is taken of what was asked for. */
-    private void drop() {
+    /** Cancels the current request, so that late responses to it are ignored. */
+    private void cancelRequest() {
         SnapshotStore.Transfer open = transfer;
         if (open != null) {
             onDisk(open::close);
         }
         offer = null;
         transfer = null;
-        isAsked = false;
+        isQuerySent = false;
         isComplete = false;
         requestId = 0;
     }
 
-    /** Whoever was asked has none that is of use: the leader is asked, or whom it names next. */
-    private void gaveNone() {
-        MemberId asked = source;
+    /** Abandons a source that has no usable snapshot. The next source is the leader, or a member that it names. */
+    private void abandonSource() {
+        MemberId current = source;
         end();
-        if (asked != null) {
-            sources.gaveNone(asked, node.core().leader());
-            askLeaderInsteadOf(asked);
+        if (current != null) {
+            sources.abandonSource(current, node.core().leader());
+            fallBackToLeader(current);
         }
     }
 
-    /** Where it was the leader itself that was asked, that names somebody with its next heartbeat. */
-    private void askLeaderInsteadOf(MemberId asked) {
+    /** Fetches from the leader, unless the leader was the failed source: then its next heartbeat names a source. */
+    private void fallBackToLeader(MemberId asked) {
         MemberId leader = node.core().leader();
         if (leader != null && !leader.equals(asked)) {
             begin(leader);
@@ -151,7 +159,7 @@ final class SnapshotFetcher {
             return;
         }
         if (offered.point().index() < minIndex) {
-            gaveNone(); // it was not asked for that
+            abandonSource(); // older than the snapshot that was requested
             return;
         }
         offer = offered;
@@ -173,75 +181,75 @@ final class SnapshotFetcher {
             return;
         }
         transfer = begun;
-        askedTo = received;
-        comeTo = received;
+        requestedTo = received;
+        receivedTo = received;
         if (received > 0) {
             node.log()
                     .info(
-                            "The snapshot up to {} is fetched on from {} of {} bytes.",
+                            "Resuming the transfer of the snapshot up to index {} at byte {} of {}.",
                             offered.point().index(),
                             received,
                             offered.fileBytes());
         }
-        askOn();
+        requestChunks();
     }
 
-    void came(MemberId from, Packet.SnapshotPiece piece) {
+    void chunkReceived(MemberId from, Packet.SnapshotPiece chunk) {
         Packet.SnapshotOffer fetched = offer;
         SnapshotStore.Transfer open = transfer;
         if (!from.equals(source)
                 || fetched == null
                 || open == null
-                || piece.requestId() != requestId
-                || piece.snapshot() != fetched.snapshot()
-                || piece.position() != comeTo
+                || chunk.requestId() != requestId
+                || chunk.snapshot() != fetched.snapshot()
+                || chunk.position() != receivedTo
                 || isComplete) {
             return;
         }
-        int bytes = piece.bytes().remaining();
-        if (bytes == 0 || comeTo + bytes > fetched.fileBytes()) {
-            node.log().warn("A piece of a snapshot has {} bytes, which can't be; it is fetched anew.", bytes);
-            gaveNone();
+        int bytes = chunk.bytes().remaining();
+        if (bytes == 0 || receivedTo + bytes > fetched.fileBytes()) {
+            node.log().warn("Received a snapshot chunk of invalid size ({} bytes); retrying the transfer.", bytes);
+            abandonSource();
             return;
         }
         silentTicks = 0;
-        long position = comeTo;
-        comeTo += bytes;
+        long position = receivedTo;
+        receivedTo += bytes;
         long id = requestId;
         onDisk(() -> {
             if (open.received() != position) {
-                return; // there was no room for one before it
+                return; // an earlier chunk did not fit on the disk
             }
-            open.append(piece.bytes().duplicate());
+            open.append(chunk.bytes().duplicate());
             node.loop().execute(() -> {
                 if (requestId == id) {
                     sources.has(from, true);
                     silentTicks = 0;
-                    askOn();
+                    requestChunks();
                 }
             });
         });
-        if (comeTo == fetched.fileBytes()) {
+        if (receivedTo == fetched.fileBytes()) {
             complete(from, open, fetched, id);
         }
     }
 
-    /** As pieces are written the next ones are asked for: what waits in memory stays bounded. */
-    private void askOn() {
+    /** Requests more chunks. Called as chunks are written, which bounds the data waiting in memory. */
+    private void requestChunks() {
         Packet.SnapshotOffer fetched = offer;
         SnapshotStore.Transfer open = transfer;
         MemberId from = source;
         if (fetched == null || open == null || from == null || isComplete) {
             return;
         }
-        if (comeTo == fetched.fileBytes()) {
+        if (receivedTo == fetched.fileBytes()) {
             complete(from, open, fetched, requestId);
             return;
         }
         long most = Packet.SnapshotRead.MAX_BYTES;
-        while (askedTo < fetched.fileBytes() && askedTo < comeTo + WINDOW * most) {
-            node.sendTo(from, new Packet.SnapshotRead(requestId, fetched.snapshot(), askedTo, (int) most));
-            askedTo += most;
+        while (requestedTo < fetched.fileBytes() && requestedTo < receivedTo + WINDOW * most) {
+            node.sendTo(from, new Packet.SnapshotRead(requestId, fetched.snapshot(), requestedTo, (int) most));
+            requestedTo += most;
         }
     }
 
@@ -252,14 +260,14 @@ final class SnapshotFetcher {
         isComplete = true;
         onDisk(() -> {
             if (open.received() < fetched.fileBytes()) {
-                return; // there was no room for all of it
+                return; // part of the snapshot did not fit on the disk
             }
             SnapshotPoint point = open.complete();
             node.loop().execute(() -> {
                 if (requestId == id && !node.isStopped()) {
-                    node.log().info("The snapshot up to {} is here.", point.index());
+                    node.log().info("Received the snapshot up to index {}.", point.index());
                     sources.reset();
-                    room.isThere();
+                    diskFull.isThere();
                     listener.fetched(from, point);
                     end();
                 }
@@ -267,46 +275,46 @@ final class SnapshotFetcher {
         });
     }
 
-    /** What was asked of somebody can't be had there. Whether it was this that was asked. */
+    /** Handles a rejection from another member. Returns whether it was for this fetcher's current request. */
     boolean refused(MemberId from, Packet.Refused refused) {
         boolean isOurs = from.equals(source) && refused.requestId() == requestId;
         if (isOurs) {
-            String said = "Member " + from.brief() + " gives no snapshot: "
+            String message = "Member " + from.brief() + " rejected a snapshot request: "
                     + refused.refusal().detail();
-            if (!said.equals(lastRefusal)) { // it is asked again and again
-                node.log().info(said);
-                lastRefusal = said;
+            if (!message.equals(lastRejection)) { // the request is retried repeatedly
+                node.log().info(message);
+                lastRejection = message;
             }
             if (offer == null) {
-                gaveNone();
+                abandonSource();
             } else {
-                drop(); // it has restarted, or forgotten what it was giving: asked again at the next tick
+                cancelRequest(); // the source restarted or expired the transfer: retry at the next tick
             }
         }
         return isOurs;
     }
 
     void tick() {
-        MemberId asked = source;
-        if (asked == null || isComplete || diskTasks > 0) {
+        MemberId current = source;
+        if (current == null || isComplete || diskTasks > 0) {
             return;
         }
         if (node.core().commitIndex() >= minIndex) {
             sources.reset();
-            end(); // it has come by entries meanwhile
+            end(); // this member has caught up through log replication
             return;
         }
         if (!node.core().canCommit()) {
-            return; // nobody else could be asked now, as far as is known
+            return; // no other member is known to be reachable
         }
         silentTicks++;
-        int patience = PATIENCE * node.electionTicks();
-        if (silentTicks >= (sources.hasPartOf(asked) ? PATIENCE_WITH_PART * node.electionTicks() : patience)) {
+        int timeoutTicks = RETRY_ELECTION_TIMEOUTS * node.electionTicks();
+        if (silentTicks >= (sources.hasPartOf(current) ? PARTIAL_ELECTION_TIMEOUTS * node.electionTicks() : timeoutTicks)) {
             end();
-            sources.gaveNone(asked, node.core().leader());
-            askLeaderInsteadOf(asked);
-        } else if (!isAsked || silentTicks % patience == 0) {
-            ask(asked);
+            sources.abandonSource(current, node.core().leader());
+            fallBackToLeader(current);
+        } else if (!isQuerySent || silentTicks % timeoutTicks == 0) {
+            sendQuery(current);
         }
     }
 
@@ -314,7 +322,7 @@ final class SnapshotFetcher {
         end();
     }
 
-    /** What is done with the disk. */
+    /** An operation that uses the disk. */
     private interface DiskTask {
         void run() throws IOException;
     }
@@ -326,11 +334,11 @@ final class SnapshotFetcher {
             try {
                 task.run();
             } catch (StorageFullException e) {
-                failed(id, () -> noRoom(e));
+                failed(id, () -> onDiskFull(e));
             } catch (CorruptLogException e) {
                 failed(id, () -> {
-                    node.log().warn("A snapshot came damaged, and is fetched anew: {}", e.getMessage());
-                    gaveNone();
+                    node.log().warn("Received a corrupt snapshot; fetching it again: {}", e.getMessage());
+                    abandonSource();
                 });
             } catch (IOException e) {
                 node.loop().execute(() -> node.storageFailed(e));
@@ -348,10 +356,10 @@ final class SnapshotFetcher {
         });
     }
 
-    private void noRoom(StorageFullException cause) {
-        room.lacks(cause, node.loop().nanoTime());
-        if (reminder.isDue()) {
-            node.log().warn("There is no room for the snapshot that this member needs: {}", cause.getMessage());
+    private void onDiskFull(StorageFullException cause) {
+        diskFull.lacks(cause, node.loop().nanoTime());
+        if (logThrottle.isDue()) {
+            node.log().warn("Not enough disk space for the snapshot that this member needs: {}", cause.getMessage());
         }
         end();
     }

@@ -12,8 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a snapshot what this member goes on from: at its start the current one, and whenever one takes the place of its log.
- * Nothing is applied until then. Owned by the node's loop; the snapshot is read on the snapshots' loop.
+ * Loads the snapshot from which this member continues: the current one at startup, and later any snapshot that replaces
+ * the log. No entries are applied until loading completes. Runs on the node's event loop; the snapshot is read on the
+ * snapshot loop.
  */
 public final class SnapshotInstaller {
     private final NodeContext node;
@@ -23,13 +24,16 @@ public final class SnapshotInstaller {
     private final NodeResources parts;
     private final Applier applier;
 
-    /** Who gave the last snapshot that was fetched. */
-    private @Nullable MemberId giver;
+    /** The member that served the most recently fetched snapshot. */
+    private @Nullable MemberId source;
 
-    /** What the log was begun anew after, which is not durable yet; null otherwise. */
+    /** The snapshot after which the log was reset, until that reset is durable; otherwise null. */
     private @Nullable SnapshotPoint awaited;
 
-    /** How many are being loaded: a member that has only just started may get another one meanwhile. The last one counts. */
+    /**
+     * The number of loads in progress. A member can receive a snapshot while it still loads one at startup; only the
+     * last load takes effect.
+     */
     private int loading;
 
     public SnapshotInstaller(
@@ -47,7 +51,7 @@ public final class SnapshotInstaller {
         this.applier = applier;
     }
 
-    /** At the start of the member. */
+    /** Loads the current snapshot, if there is one. Called when the member starts. */
     public void resume() {
         if (parts.store().snapshots().current() != null) {
             applier.hold();
@@ -55,36 +59,39 @@ public final class SnapshotInstaller {
         }
     }
 
-    /** Entries were dropped. They need not have been applied here: the snapshot that covers them may be a copy of another member's. */
+    /**
+     * Loads the snapshot if entries were compacted before this member applied them. That can happen when the snapshot
+     * that covers them is a copy of another member's.
+     */
     public void compacted(long base) {
         if (applier.applied() < base) {
             resume();
         }
     }
 
-    /** All of a snapshot is here; whether the log is to begin after it is for the rules to say. */
+    /** Records the source of a completely received snapshot. The Raft core decides whether it replaces the log. */
     public void fetched(MemberId from) {
-        giver = from;
+        source = from;
     }
 
-    /** The rules have begun the log anew after a snapshot. */
+    /** Suspends applying, because the Raft core has reset the log to start after a snapshot. */
     public void begin(SnapshotPoint point) {
         awaited = point;
         applier.hold();
     }
 
-    /** Whether a snapshot that was fetched waits to take the place of the log: no other may be fetched over it. */
+    /** Returns whether a fetched snapshot is waiting to replace the log. No other may be fetched in that time. */
     public boolean isUnderWay() {
         return awaited != null;
     }
 
-    /** More is durable. */
+    /** Loads the awaited snapshot once the log reset is durable. Called when the durable index advances. */
     public void proceed() {
         SnapshotPoint point = awaited;
         if (point != null && node.core().durableIndex() >= point.index()) {
             awaited = null;
             corruption.hasSnapshot();
-            monitor.receivedSnapshot(Objects.requireNonNull(giver), point);
+            monitor.receivedSnapshot(Objects.requireNonNull(source), point);
             load();
         }
     }

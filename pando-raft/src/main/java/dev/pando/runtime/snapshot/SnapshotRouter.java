@@ -10,49 +10,52 @@ import dev.pando.transport.Packet;
 import java.util.function.Consumer;
 
 /**
- * Snapshots between members: what this one fetches, and what it gives. It does not matter who has opened the connection: a joiner
- * knows nobody's address yet. Owned by the node's loop.
+ * Routes snapshot packets to the {@link SnapshotFetcher} or the {@link SnapshotServer}. Either side may have opened the
+ * connection, because a joining member does not know any addresses yet. Runs on the node's event loop.
  */
 public final class SnapshotRouter {
     private final NodeContext node;
     private final SnapshotFetcher fetch;
-    private final SnapshotServer serving;
+    private final SnapshotServer server;
 
     public SnapshotRouter(
             NodeContext node, NodeResources parts, CorruptionListener corruption, SnapshotListener listener) {
         this.node = node;
         this.fetch = new SnapshotFetcher(node, parts, listener);
-        this.serving = new SnapshotServer(node, parts, corruption);
+        this.server = new SnapshotServer(node, parts, corruption);
     }
 
     public void fetch(Ready.Fetch wanted) {
         fetch.fetch(wanted);
     }
 
-    /** Whether the packet was about a snapshot. */
+    /** Handles a packet from a member. Returns whether it belonged to a snapshot transfer. */
     public boolean received(MemberId from, Packet packet) {
         if (serve(from, packet, answer -> node.sendTo(from, answer))) {
             return true;
         } else if (packet instanceof Packet.SnapshotOffer offer) {
             fetch.offered(from, offer);
         } else if (packet instanceof Packet.SnapshotPiece piece) {
-            fetch.came(from, piece);
+            fetch.chunkReceived(from, piece);
         } else {
             return packet instanceof Packet.Refused refused && fetch.refused(from, refused);
         }
         return true;
     }
 
-    /** By a member whose log is being repaired: it is none for now, and known by its process alone. */
+    /**
+     * Serves a peer that is repairing its log at startup. That peer does not act as a member yet, so it is identified
+     * only by its process.
+     */
     public void asked(Connection connection, long process, Packet packet) {
         serve(new MemberId(0, process), packet, answer -> node.answer(connection, answer));
     }
 
-    private boolean serve(MemberId whom, Packet packet, Consumer<Packet> reply) {
+    private boolean serve(MemberId requester, Packet packet, Consumer<Packet> reply) {
         if (packet instanceof Packet.SnapshotQuery query) {
-            serving.query(whom, query, reply);
+            server.query(requester, query, reply);
         } else if (packet instanceof Packet.SnapshotRead read) {
-            serving.read(whom, read, reply);
+            server.read(requester, read, reply);
         } else {
             return false;
         }
@@ -61,11 +64,11 @@ public final class SnapshotRouter {
 
     public void tick() {
         fetch.tick();
-        serving.tick();
+        server.tick();
     }
 
     public void close() {
         fetch.close();
-        serving.close();
+        server.close();
     }
 }

@@ -16,24 +16,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives members that need it pieces of this member's snapshot: what each began to fetch it can fetch to the end, whatever
- * becomes current meanwhile, as long as it goes on asking. Where bytes per second are limited, pieces are cut smaller, and one member's
- * turn comes after the other's, so that none of them thinks that it was forgotten. Owned by the node's loop; the disk is read on
- * the reader's.
+ * Serves this member's snapshot to other members in chunks. A member that keeps sending requests can finish the
+ * snapshot that it started, even if a newer one becomes current. Under a rate limit, chunks are smaller and members are
+ * served round-robin, so that none of them times out. Runs on the node's event loop; disk reads run on the reader loop.
  */
 final class SnapshotServer {
-    /** So many election timeouts without a word end it. */
-    private static final int PATIENCE = 10;
+    /** A transfer expires after this many election timeouts without a request. */
+    private static final int IDLE_ELECTION_TIMEOUTS = 10;
 
-    /** Of a limited rate, so many pieces come in an election timeout. */
-    private static final int PIECES = 8;
+    /** The number of chunks sent per election timeout under a rate limit. */
+    private static final int CHUNKS_PER_TIMEOUT = 8;
 
-    private static final int MIN_PIECE_BYTES = 4 << 10;
+    private static final int MIN_CHUNK_BYTES = 4 << 10;
 
-    /** So much may be asked for before it is given: more than anybody asks for. */
-    private static final int MOST_ASKED = 16;
+    /** The maximum number of queued requests per member. It exceeds the window that any fetcher uses. */
+    private static final int MAX_PENDING_READS = 16;
 
-    /** So much is read at once to be checked. */
+    /** The number of bytes read in one step when a snapshot is verified. */
     private static final int CHECKED_BYTES = 1 << 20;
 
     private final NodeContext node;
@@ -43,22 +42,25 @@ final class SnapshotServer {
     private final Map<MemberId, Served> served = new TreeMap<>();
     private long now;
 
-    /** Whose turn it is, and who comes after; those who have asked for something, and each once. */
+    /** The round-robin order of members with queued requests. Each member appears at most once. */
     private final Deque<MemberId> turns = new ArrayDeque<>();
 
-    /** A snapshot that came to somebody damaged, as it seems, is read once more. */
+    /** Whether a snapshot is being verified because a member appears to have received it corrupt. */
     private boolean isChecking;
 
-    /** Something was given, and its time has not passed yet. */
-    private boolean isPausing;
+    /** Whether the rate limit is delaying the next chunk. */
+    private boolean isThrottled;
 
-    /** What a member fetches. */
+    /** The state of one member's transfer. */
     private static final class Served {
         final SnapshotStore.Reader reader;
-        final Deque<Asked> asked = new ArrayDeque<>();
+        final Deque<PendingRead> pending = new ArrayDeque<>();
         long untilTick;
 
-        /** Its end was asked for: whoever then asks for its beginning has dropped it, and is better off with the current one. */
+        /**
+         * Whether the last chunk was requested. A member that then requests the first chunk has discarded its copy, and
+         * should fetch the current snapshot instead.
+         */
         boolean isReadToEnd;
 
         Served(SnapshotStore.Reader reader, long untilTick) {
@@ -67,8 +69,8 @@ final class SnapshotServer {
         }
     }
 
-    /** What is still to be given of what was asked for at once, from a position on. */
-    private record Asked(long requestId, long position, int bytes, Consumer<Packet> reply) {}
+    /** The part of a read request that has not been served yet. */
+    private record PendingRead(long requestId, long position, int bytes, Consumer<Packet> reply) {}
 
     SnapshotServer(NodeContext node, NodeResources parts, CorruptionListener corruption) {
         this.node = node;
@@ -80,14 +82,14 @@ final class SnapshotServer {
     void query(MemberId from, Packet.SnapshotQuery query, Consumer<Packet> reply) {
         Served begun = served.get(from);
         if (begun != null && begun.reader.snapshot().point().index() >= query.minIndex()) {
-            begun.asked.clear();
-            offer(query, begun, reply); // it may have a part of it
+            begun.pending.clear();
+            offer(query, begun, reply); // the member may already have part of this snapshot
             return;
         }
         end(from);
         if (parts.store().snapshots().isDamaged()) {
             corruption.isSnapshotWanted();
-            reply.accept(refused(query.requestId(), "This member's snapshot is damaged."));
+            reply.accept(refused(query.requestId(), "This member's snapshot is corrupt."));
             return;
         }
         onReader(() -> {
@@ -103,15 +105,16 @@ final class SnapshotServer {
             return;
         }
         SnapshotStore.Snapshot snapshot = reader.snapshot();
-        end(from); // it has asked twice
+        end(from); // in case the member sent the query twice
         if (node.isStopped() || snapshot.point().index() < query.minIndex()) {
             onReader(() -> close(reader));
             reply.accept(refused(
                     query.requestId(),
-                    "This member's snapshot goes up to " + snapshot.point().index() + " only."));
+                    "This member's snapshot only covers the log up to index "
+                            + snapshot.point().index() + "."));
             return;
         }
-        Served begun = new Served(reader, now + patienceTicks());
+        Served begun = new Served(reader, now + idleTimeoutTicks());
         served.put(from, begun);
         offer(query, begun, reply);
     }
@@ -124,7 +127,7 @@ final class SnapshotServer {
     }
 
     private void offer(Packet.SnapshotQuery query, Served begun, Consumer<Packet> reply) {
-        begun.untilTick = now + patienceTicks();
+        begun.untilTick = now + idleTimeoutTicks();
         SnapshotStore.Snapshot snapshot = begun.reader.snapshot();
         reply.accept(
                 new Packet.SnapshotOffer(query.requestId(), snapshot.point(), snapshot.id(), snapshot.fileBytes()));
@@ -139,62 +142,65 @@ final class SnapshotServer {
         }
         if (reading == null || reading.reader.snapshot().id() != read.snapshot()) {
             reply.accept(
-                    refused(read.requestId(), "This snapshot is not being read any more; ask for the current one."));
+                    refused(read.requestId(), "This snapshot is no longer being served; request the current one."));
             return;
         }
         if (read.position() > reading.reader.snapshot().fileBytes()) {
-            reply.accept(refused(read.requestId(), "The snapshot ends before " + read.position() + "."));
+            reply.accept(refused(read.requestId(), "Offset " + read.position() + " is past the end of the snapshot."));
             return;
         }
-        reading.untilTick = now + patienceTicks();
+        reading.untilTick = now + idleTimeoutTicks();
         long left = reading.reader.snapshot().fileBytes() - read.position();
         int bytes = (int) Math.min(left, Math.min(read.maxBytes(), Packet.SnapshotRead.MAX_BYTES));
         reading.isReadToEnd |= bytes == left;
-        Asked asked = new Asked(read.requestId(), read.position(), bytes, reply);
+        PendingRead pending = new PendingRead(read.requestId(), read.position(), bytes, reply);
         if (bytesPerSecond == 0) {
-            give(reading, asked, bytes);
-        } else if (reading.asked.size() == MOST_ASKED) {
-            reply.accept(refused(read.requestId(), "More was asked for than is given; ask for the rest later."));
+            serveChunk(reading, pending, bytes);
+        } else if (reading.pending.size() == MAX_PENDING_READS) {
+            reply.accept(refused(read.requestId(), "Too many snapshot chunk requests are pending; retry later."));
         } else {
-            reading.asked.add(asked);
+            reading.pending.add(pending);
             if (!turns.contains(from)) {
                 turns.add(from);
             }
-            if (!isPausing) {
-                giveOn();
+            if (!isThrottled) {
+                serveNext();
             }
         }
     }
 
-    /** Whoever has read all of it begins anew: it may have come damaged, since what is given to others is not looked at here. So it is now. */
+    /**
+     * Verifies a snapshot that a member read completely and then requested again. The member may have found it corrupt,
+     * because chunks are served without verification.
+     */
     private void check(SnapshotStore.Reader reader) {
         if (isChecking) {
             onReader(() -> close(reader));
             return;
         }
         isChecking = true;
-        checkOn(reader, ByteBuffer.allocate(64 << 10));
+        verifyNext(reader, ByteBuffer.allocate(64 << 10));
     }
 
-    /** A piece at a time, so that others can read meanwhile. */
-    private void checkOn(SnapshotStore.Reader reader, ByteBuffer content) {
+    /** Verifies the snapshot in steps, so that other reads can run in between. */
+    private void verifyNext(SnapshotStore.Reader reader, ByteBuffer content) {
         onReader(() -> {
             boolean isOver = true;
             try {
-                isOver = !isRightSoFar(reader, content) || node.isStopped();
+                isOver = !verifyPart(reader, content) || node.isStopped();
             } finally {
                 if (isOver) {
                     close(reader);
                     node.loop().execute(() -> isChecking = false);
                 } else {
-                    node.loop().execute(() -> checkOn(reader, content));
+                    node.loop().execute(() -> verifyNext(reader, content));
                 }
             }
         });
     }
 
-    /** False at the end. */
-    private static boolean isRightSoFar(SnapshotStore.Reader reader, ByteBuffer content) throws IOException {
+    /** Reads and verifies the next part of the snapshot. Returns false at the end. */
+    private static boolean verifyPart(SnapshotStore.Reader reader, ByteBuffer content) throws IOException {
         int more = 0;
         for (long bytes = 0; more >= 0 && bytes < CHECKED_BYTES; bytes += more) {
             more = reader.read(content.clear());
@@ -202,62 +208,62 @@ final class SnapshotServer {
         return more >= 0;
     }
 
-    private void give(Served reading, Asked asked, int bytes) {
+    private void serveChunk(Served reading, PendingRead pending, int bytes) {
         long snapshot = reading.reader.snapshot().id();
         onReader(() -> {
             Packet answer;
             try {
-                ByteBuffer piece = reading.reader.piece(asked.position, bytes);
-                answer = new Packet.SnapshotPiece(asked.requestId, snapshot, asked.position, piece);
+                ByteBuffer chunk = reading.reader.piece(pending.position, bytes);
+                answer = new Packet.SnapshotPiece(pending.requestId, snapshot, pending.position, chunk);
             } catch (IOException e) {
                 corruption.found(e, CorruptionListener.NO_RETRY);
-                answer = refused(asked.requestId, "This member's snapshot is damaged.");
+                answer = refused(pending.requestId, "This member's snapshot is corrupt.");
             }
-            Packet said = answer;
+            Packet response = answer;
             node.loop().execute(() -> {
-                if (said instanceof Packet.Refused) {
-                    drop(reading); // there may be another one soon
+                if (response instanceof Packet.Refused) {
+                    drop(reading); // a replacement snapshot may be available soon
                 }
-                asked.reply.accept(said);
+                pending.reply.accept(response);
             });
         });
     }
 
-    private void drop(Served damaged) {
-        if (served.values().remove(damaged)) {
-            onReader(() -> close(damaged.reader));
+    private void drop(Served corrupt) {
+        if (served.values().remove(corrupt)) {
+            onReader(() -> close(corrupt.reader));
         }
     }
 
-    /** Gives the next piece to whoever's turn it is, and goes on when its time has passed. */
-    private void giveOn() {
-        isPausing = false;
-        while (!turns.isEmpty() && !isPausing) {
+    /** Serves a chunk to the next member in turn, and schedules the following chunk according to the rate limit. */
+    private void serveNext() {
+        isThrottled = false;
+        while (!turns.isEmpty() && !isThrottled) {
             MemberId member = turns.remove();
             Served reading = served.get(member);
-            Asked asked = reading == null ? null : reading.asked.poll();
-            if (reading == null || asked == null) {
-                continue; // it has asked for another snapshot since, or for nothing for long
+            PendingRead pending = reading == null ? null : reading.pending.poll();
+            if (reading == null || pending == null) {
+                continue; // the member has since requested another snapshot, or its transfer has expired
             }
-            int bytes = Math.min(asked.bytes, pieceBytes());
-            give(reading, asked, bytes);
-            if (bytes < asked.bytes) {
-                reading.asked.addFirst(
-                        new Asked(asked.requestId, asked.position + bytes, asked.bytes - bytes, asked.reply));
+            int bytes = Math.min(pending.bytes, chunkBytes());
+            serveChunk(reading, pending, bytes);
+            if (bytes < pending.bytes) {
+                reading.pending.addFirst(
+                        new PendingRead(pending.requestId, pending.position + bytes, pending.bytes - bytes, pending.reply));
             }
-            if (!reading.asked.isEmpty()) {
+            if (!reading.pending.isEmpty()) {
                 turns.add(member);
             }
-            reading.untilTick = now + patienceTicks();
-            isPausing = true;
-            node.loop().schedule(bytes * 1_000_000_000L / bytesPerSecond, this::giveOn);
+            reading.untilTick = now + idleTimeoutTicks();
+            isThrottled = true;
+            node.loop().schedule(bytes * 1_000_000_000L / bytesPerSecond, this::serveNext);
         }
     }
 
-    private int pieceBytes() {
+    private int chunkBytes() {
         double timeoutSeconds = node.electionTimeoutNanos() / 1e9;
         return (int) Math.max(
-                MIN_PIECE_BYTES, Math.min(Packet.SnapshotRead.MAX_BYTES, bytesPerSecond * timeoutSeconds / PIECES));
+                MIN_CHUNK_BYTES, Math.min(Packet.SnapshotRead.MAX_BYTES, bytesPerSecond * timeoutSeconds / CHUNKS_PER_TIMEOUT));
     }
 
     void tick() {
@@ -271,21 +277,21 @@ final class SnapshotServer {
         });
     }
 
-    /** The member has stopped. */
+    /** Closes all transfers. Called when the member has stopped. */
     void close() {
         served.values().forEach(reading -> onReader(() -> close(reading.reader)));
         served.clear();
     }
 
-    private long patienceTicks() {
-        return (long) PATIENCE * node.electionTicks();
+    private long idleTimeoutTicks() {
+        return (long) IDLE_ELECTION_TIMEOUTS * node.electionTicks();
     }
 
     private static Packet refused(long requestId, String detail) {
         return new Packet.Refused(requestId, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, detail));
     }
 
-    /** What is done with the disk. */
+    /** An operation that uses the disk. */
     private interface DiskTask {
         void run() throws IOException;
     }
@@ -304,7 +310,7 @@ final class SnapshotServer {
         try {
             reader.close();
         } catch (IOException e) {
-            node.log().info("A snapshot that was read could not be closed: {}", e.toString());
+            node.log().info("Could not close a snapshot after reading it: {}", e.toString());
         }
     }
 }

@@ -4,18 +4,18 @@ import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From whom a snapshot is fetched: from whomever the leader names, which need not have one, and then from the leader itself. What a
- * member gives is its own file, of which a part is of use only with the rest from the same member; so whoever has given one stays
- * the source until it is given up. Owned by the node's loop.
+ * Chooses the member to fetch a snapshot from: first the member that the leader names, which may not have one, and then
+ * the leader. Each member serves its own file, so a partial copy can only be completed from the same member. A member
+ * that has sent part of a snapshot therefore stays the source until it is abandoned. Runs on the node's event loop.
  */
 final class SnapshotSourceSelector {
-    /** Who was asked as a follower, and gave none: the leader is asked in its place. Null for nobody. */
+    /** The follower that failed to serve a snapshot, and that the leader replaces as the source; null if none. */
     private @Nullable MemberId passedOver;
 
-    /** Of whose snapshot a part is on this member's disk. Null if that is not known, or there is none. */
+    /** The member whose snapshot is partly on this member's disk; null if there is none or it is unknown. */
     private @Nullable MemberId partOf;
 
-    /** Who is to be asked. */
+    /** Returns the member to fetch from. */
     MemberId choose(MemberId named, @Nullable MemberId leader) {
         if (partOf != null) {
             return partOf;
@@ -23,22 +23,22 @@ final class SnapshotSourceSelector {
         return leader != null && named.equals(passedOver) ? leader : named;
     }
 
-    /** What is on disk is of this member's snapshot, if it is anything. */
-    void has(MemberId source, boolean isAnything) {
-        partOf = isAnything ? source : null;
+    /** Records whether part of the source's snapshot is on disk. */
+    void has(MemberId source, boolean hasPart) {
+        partOf = hasPart ? source : null;
     }
 
     boolean hasPartOf(MemberId source) {
         return source.equals(partOf);
     }
 
-    /** It has none, or none that reaches far enough or is right, or has given nothing for long. */
-    void gaveNone(MemberId source, @Nullable MemberId leader) {
+    /** Abandons a source whose snapshot is missing, too old or corrupt, or that has timed out. */
+    void abandonSource(MemberId source, @Nullable MemberId leader) {
         forgetPartOf(source);
-        passedOver = source.equals(leader) ? null : source; // whoever is named next may have one by now
+        passedOver = source.equals(leader) ? null : source; // the next member named may have a snapshot by now
     }
 
-    /** Nothing is needed any more. */
+    /** Clears the selection when no snapshot is needed any more. */
     void reset() {
         passedOver = null;
         partOf = null;

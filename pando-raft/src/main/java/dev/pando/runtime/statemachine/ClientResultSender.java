@@ -9,22 +9,22 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * What clients that are connected to a member hear of their commands, as its machines carry them out: outcomes that come
- * together go in one packet, as far as it does not grow large. Owned by the machines' loop.
+ * Sends command results to the clients connected to this member as the state machines apply their commands. Consecutive
+ * results are batched into one packet, up to a size limit. Runs on the state machine loop.
  */
 final class ClientResultSender {
     private static final int MAX_PACKET_BYTES = 256 << 10;
 
-    /** Instead of an outcome that can't be said. */
-    private static final byte[] NOT_SAID = {};
+    /** The placeholder for a result that is too large to send or is no longer cached. */
+    private static final byte[] UNAVAILABLE = {};
 
     private final Consumer<Packet.CommandResults> send;
 
-    /** Sessions of clients that are connected here, with what they are to hear. */
-    private final Map<Long, Gathered> watched = new TreeMap<>();
+    /** The sessions of clients connected to this member, each with its unsent results. */
+    private final Map<Long, Batch> watched = new TreeMap<>();
 
-    /** Outcomes of sequence numbers that follow one another. */
-    private static final class Gathered {
+    /** A batch of results with consecutive sequence numbers. */
+    private static final class Batch {
         private List<byte[]> outcomes = new ArrayList<>();
         private long firstSequence;
         private long bytes;
@@ -37,13 +37,13 @@ final class ClientResultSender {
         }
     }
 
-    /** @param send to the client that has the session */
+    /** @param send sends a packet to the client that owns the session */
     ClientResultSender(Consumer<Packet.CommandResults> send) {
         this.send = send;
     }
 
     void watch(long session) {
-        watched.computeIfAbsent(session, s -> new Gathered());
+        watched.computeIfAbsent(session, s -> new Batch());
     }
 
     void unwatch(long session) {
@@ -54,48 +54,48 @@ final class ClientResultSender {
         return List.copyOf(watched.keySet());
     }
 
-    /** The client hears of it when {@link #flush} is called, or sooner. */
-    void carriedOut(long session, long sequence, byte[] outcome) {
-        Gathered gathered = watched.isEmpty() ? null : watched.get(session); // mostly there are none
-        if (gathered != null) {
-            gather(session, gathered, sequence, outcome);
+    /** Queues a result. It is sent by the next {@link #flush} at the latest. */
+    void applied(long session, long sequence, byte[] outcome) {
+        Batch batch = watched.isEmpty() ? null : watched.get(session); // usually no session is watched
+        if (batch != null) {
+            addToBatch(session, batch, sequence, outcome);
         }
     }
 
-    /** Says at once what is left of commands that were carried out before. */
-    void again(long session, long firstSequence, long lastSequence, ResultCache results) {
-        Gathered gathered = watched.get(session);
-        if (gathered == null) {
+    /** Immediately resends the cached results of commands that were applied earlier. */
+    void resend(long session, long firstSequence, long lastSequence, ResultCache results) {
+        Batch batch = watched.get(session);
+        if (batch == null) {
             return;
         }
         for (long sequence = firstSequence; sequence <= lastSequence; sequence++) {
             byte[] outcome = results.find(session, sequence);
-            gather(session, gathered, sequence, outcome == null ? NOT_SAID : outcome);
+            addToBatch(session, batch, sequence, outcome == null ? UNAVAILABLE : outcome);
         }
-        flush(session, gathered);
+        flush(session, batch);
     }
 
-    private void gather(long session, Gathered gathered, long sequence, byte[] outcome) {
-        byte[] said = outcome.length > Packet.QueryReply.MAX_BYTES ? NOT_SAID : outcome;
-        if (!gathered.isFollowedBy(sequence, said.length)) {
-            flush(session, gathered);
+    private void addToBatch(long session, Batch batch, long sequence, byte[] outcome) {
+        byte[] sendable = outcome.length > Packet.QueryReply.MAX_BYTES ? UNAVAILABLE : outcome;
+        if (!batch.isFollowedBy(sequence, sendable.length)) {
+            flush(session, batch);
         }
-        if (gathered.outcomes.isEmpty()) {
-            gathered.firstSequence = sequence;
+        if (batch.outcomes.isEmpty()) {
+            batch.firstSequence = sequence;
         }
-        gathered.outcomes.add(said);
-        gathered.bytes += said.length;
+        batch.outcomes.add(sendable);
+        batch.bytes += sendable.length;
     }
 
     void flush() {
         watched.forEach(this::flush);
     }
 
-    private void flush(long session, Gathered gathered) {
-        if (!gathered.outcomes.isEmpty()) {
-            send.accept(new Packet.CommandResults(session, gathered.firstSequence, gathered.outcomes));
-            gathered.outcomes = new ArrayList<>();
-            gathered.bytes = 0;
+    private void flush(long session, Batch batch) {
+        if (!batch.outcomes.isEmpty()) {
+            send.accept(new Packet.CommandResults(session, batch.firstSequence, batch.outcomes));
+            batch.outcomes = new ArrayList<>();
+            batch.bytes = 0;
         }
     }
 }

@@ -12,13 +12,13 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A user's machine, with what is needed to talk to it. Owned by the machines' loop. */
+/** Wraps an application's state machine with its codecs and command context. Runs on the state machine loop. */
 final class HostedMachine<C, R> {
     private final MachineType<C, R> type;
     private final StateMachine<C, R> machine;
     private final Context context = new Context();
 
-    /** Of the last command. Many results are the same object: they need one between them. */
+    /** The outcome of the last command. It is reused when consecutive commands return the same object. */
     private @Nullable CommandOutcome<R> last;
 
     HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine) {
@@ -35,10 +35,10 @@ final class HostedMachine<C, R> {
     }
 
     /**
-     * Carries out the command in an entry; an exception is one of the machine, or of its codec.
+     * Decodes and applies the command in an entry. Any exception comes from the state machine or its codec.
      *
-     * @param alike an entry of the same term and time
-     * @param payload of the entry at {@code index}
+     * @param alike an entry with the same term and timestamp
+     * @param payload the payload of the entry at {@code index}
      */
     CommandOutcome<R> apply(long index, LogEntry alike, ByteBuffer payload) {
         C command = type.commands().decode(payload);
@@ -55,18 +55,18 @@ final class HostedMachine<C, R> {
             return before;
         }
         CommandOutcome<R> outcome =
-                new CommandOutcome<>(Objects.requireNonNull(result, "The machine gave null for a result."), null);
+                new CommandOutcome<>(Objects.requireNonNull(result, "The state machine returned a null result."), null);
         last = outcome;
         return outcome;
     }
 
-    /** Answers a query, both as the codecs write them. */
+    /** Runs an encoded query and returns the encoded result. */
     byte[] query(byte[] encoded) {
         R result = machine.query(type.commands().decode(encoded));
-        return type.results().encode(Objects.requireNonNull(result, "The machine gave null for a result."));
+        return type.results().encode(Objects.requireNonNull(result, "The state machine returned a null result."));
     }
 
-    /** What comes with a command: one after the other. */
+    /** The context passed with a command. One instance is reused for all commands. */
     private static final class Context implements CommandContext {
         private long index;
         private long term;
@@ -93,12 +93,12 @@ final class HostedMachine<C, R> {
 
         @Override
         public RandomGenerator random() {
-            RandomGenerator drawn = random;
-            if (drawn == null) {
-                drawn = new SplittableRandom(index * 0x9E3779B97F4A7C15L ^ term);
-                random = drawn;
+            RandomGenerator generator = random;
+            if (generator == null) {
+                generator = new SplittableRandom(index * 0x9E3779B97F4A7C15L ^ term);
+                random = generator;
             }
-            return drawn;
+            return generator;
         }
     }
 }

@@ -11,70 +11,72 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** This member's callers who wait for the results of commands that are committed, in the order of the log. Owned by the machines' loop. */
+/**
+ * Tracks local callers that wait for the results of committed commands, in log order. Runs on the state machine loop.
+ */
 final class ResultWaiters {
     private final Executor callbacks;
     private final ArrayDeque<CommittedCommands> open = new ArrayDeque<>();
 
-    /** Those that are to be given together. */
-    private List<Runnable> answers = new ArrayList<>();
+    /** Completions that will be dispatched as one batch. */
+    private List<Runnable> completions = new ArrayList<>();
 
-    /** @param callbacks where callers are answered */
+    /** @param callbacks the executor on which callers' futures are completed */
     ResultWaiters(Executor callbacks) {
         this.callbacks = callbacks;
     }
 
-    /** One that comes after all others. */
-    void add(CommittedCommands claim) {
-        if (!claim.isSettled()) {
-            open.add(claim);
+    /** Adds commands that follow all previously added ones in the log. */
+    void add(CommittedCommands commands) {
+        if (!commands.isSettled()) {
+            open.add(commands);
         }
     }
 
-    /** A command was carried out, whosever it is. */
+    /** Records the outcome of an applied command, which may have come from any member or client. */
     void carriedOut(long session, long sequence, CommandOutcome<?> outcome) {
         CommittedCommands next = open.peek();
         if (next != null) {
             next.carriedOut(session, sequence, outcome);
             if (next.isSettled()) {
-                open.remove().answerInto(answers);
+                open.remove().answerInto(completions);
             }
         }
     }
 
-    /** Answers all up to an index, which the machines have reached. */
+    /** Completes all commands up to an index that the state machines have applied. */
     void answerUpTo(long index, ResultCache results) {
         for (CommittedCommands next = open.peek(); next != null; next = open.peek()) {
-            next.answerUpTo(index, results, answers);
+            next.answerUpTo(index, results, completions);
             if (!next.isSettled()) {
                 break;
             }
             open.remove();
         }
-        answer();
+        dispatch();
     }
 
-    /** Answers those whose commands were carried out, and has all others fail, each with an exception of its own. */
-    void giveUp(Supplier<RaftException> why) {
-        for (CommittedCommands claim : open) {
-            claim.answerInto(answers);
-            giveUp(claim, 0, why);
+    /** Completes the commands that were applied, and fails each of the others with its own exception instance. */
+    void failPending(Supplier<RaftException> why) {
+        for (CommittedCommands commands : open) {
+            commands.answerInto(completions);
+            failPending(commands, 0, why);
         }
         open.clear();
-        answer();
+        dispatch();
     }
 
-    /** Has those of a claim fail that stand at an index or after it, along with the next answers. */
-    void giveUp(CommittedCommands claim, long fromIndex, Supplier<RaftException> why) {
-        for (PendingAppend<?> command : claim.giveUpFrom(fromIndex)) {
-            answers.add(() -> command.fail(why.get()));
+    /** Fails the given commands at or after an index. The failures are dispatched with the next batch. */
+    void failPending(CommittedCommands commands, long fromIndex, Supplier<RaftException> why) {
+        for (PendingAppend<?> command : commands.giveUpFrom(fromIndex)) {
+            completions.add(() -> command.fail(why.get()));
         }
     }
 
-    private void answer() {
-        if (!answers.isEmpty()) {
-            List<Runnable> due = answers;
-            answers = new ArrayList<>(due.size());
+    private void dispatch() {
+        if (!completions.isEmpty()) {
+            List<Runnable> due = completions;
+            completions = new ArrayList<>(due.size());
             callbacks.execute(() -> due.forEach(Runnable::run));
         }
     }

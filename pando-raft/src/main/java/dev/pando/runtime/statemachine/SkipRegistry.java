@@ -15,67 +15,68 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Which commands an operator has had the machines pass over. There is one wherever there are machines. Its command is the index
- * of such a command; it stands behind that one in the log, where {@link StateMachineRunner} looks for it as long as the machines are
- * halted.
+ * A built-in state machine that records which commands an operator has skipped. It runs on every member that has state
+ * machines. Its command is the index of the command to skip. That skip request comes later in the log than the failed
+ * command, so {@link StateMachineRunner} scans ahead for it while the state machines are halted.
  */
 public final class SkipRegistry implements StateMachine<Long, String> {
     public static final MachineType<Long, String> TYPE = MachineRegistry.SKIP_COMMANDS;
 
-    /** All that were skipped; few, and never forgotten. */
-    private final TreeSet<Long> passed = new TreeSet<>();
+    /** The indexes of all skipped commands. They are few and never removed. */
+    private final TreeSet<Long> skipped = new TreeSet<>();
 
-    /** Whether an entry is an order to skip another one. */
-    static boolean isOrderToSkip(LogEntry entry, long index) {
+    /** Returns whether an entry is a request to skip the command at {@code index}. */
+    static boolean isSkipRequest(LogEntry entry, long index) {
         return entry.machine() == TYPE.id()
                 && entry.payloadLength() == Long.BYTES
                 && TYPE.commands().decode(entry.payload()) == index;
     }
 
-    SortedSet<Long> passed() {
-        return new TreeSet<>(passed);
+    SortedSet<Long> skipped() {
+        return new TreeSet<>(skipped);
     }
 
-    boolean hasPassed(long index) {
-        return !passed.isEmpty() && passed.contains(index);
+    boolean isSkipped(long index) {
+        return !skipped.isEmpty() && skipped.contains(index);
     }
 
-    void pass(long index) {
-        passed.add(index);
+    void skip(long index) {
+        skipped.add(index);
     }
 
-    /** Whoever has carried out what others have skipped differs from them, and must not go on. */
+    /** Fails if this member applied the command: its state has diverged from members that skipped it. */
     @Override
     public String apply(CommandContext context, Long index) {
-        if (!passed.contains(index)) {
+        if (!skipped.contains(index)) {
             throw new IllegalStateException(
-                    "Entry " + index + " was to be skipped by all, and this member has carried it out."
-                            + " Where others have skipped it their machines differ from its: replace it by a new member. Where all members"
-                            + " halt here, nobody has: have this entry skipped.");
+                    "Entry " + index + " was to be skipped on all members, but this member has already applied it."
+                            + " If other members skipped it, this member's state has diverged: replace it with a new"
+                            + " member. If all members halt here, none of them skipped it: skip the entry at"
+                            + " which they are halted.");
         }
         return "skipped";
     }
 
     @Override
     public String query(Long index) {
-        return passed.contains(index) ? "skipped" : "";
+        return skipped.contains(index) ? "skipped" : "";
     }
 
     @Override
     public Optional<View> view() {
-        TreeSet<Long> now = new TreeSet<>(passed);
+        TreeSet<Long> now = new TreeSet<>(skipped);
         return Optional.of(out -> write(now, out));
     }
 
     @Override
     public void snapshot(OutputStream out) throws IOException {
-        write(passed, out);
+        write(skipped, out);
     }
 
-    private static void write(SortedSet<Long> passed, OutputStream out) throws IOException {
+    private static void write(SortedSet<Long> skipped, OutputStream out) throws IOException {
         DataOutputStream data = new DataOutputStream(out);
-        data.writeInt(passed.size());
-        for (long index : passed) {
+        data.writeInt(skipped.size());
+        for (long index : skipped) {
             data.writeLong(index);
         }
     }
@@ -83,9 +84,9 @@ public final class SkipRegistry implements StateMachine<Long, String> {
     @Override
     public void restore(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
-        passed.clear();
+        skipped.clear();
         for (int left = data.readInt(); left > 0; left--) {
-            passed.add(data.readLong());
+            skipped.add(data.readLong());
         }
     }
 }

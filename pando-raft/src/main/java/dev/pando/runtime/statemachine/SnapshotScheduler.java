@@ -28,33 +28,36 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Takes snapshots of the machines when it is time for one, and restores them. Owned by the machines' loop; a machine that hands
- * out a view is written on the snapshots' loop while commands go on.
+ * Takes snapshots of the state machines when one is due, and restores them from a snapshot. Runs on the state machine
+ * loop. If every state machine provides a view, the snapshot is written on the snapshot loop while commands continue to
+ * be applied.
  */
 public final class SnapshotScheduler {
-    /** So long after a try that came to nothing the next one is made, though the log has not grown. */
-    private static final long AGAIN_NANOS = 60_000_000_000L;
+    /** The delay after which a failed snapshot is retried even if the log has not grown. */
+    private static final long RETRY_DELAY_NANOS = 60_000_000_000L;
 
     private final NodeContext node;
     private final LogCompactor compactor;
     private final NodeResources parts;
     private final SnapshotStore store;
 
-    /** Since the current snapshot. */
+    /** The log bytes applied since the current snapshot. The next two fields also count from that snapshot. */
     private long logBytes;
 
     private long entries;
     private long sinceNanos;
 
-    /** The last try came to nothing. The next is made when the log has so many bytes, or so much time has passed. */
+    /**
+     * After a failed attempt, the next one waits until {@code logBytes} reaches this value or the retry time passes.
+     */
     private long notBeforeBytes;
 
-    private long againAtNanos;
+    private long retryAtNanos;
 
-    /** Read by any thread. */
-    private volatile boolean underWay;
+    /** Whether a snapshot is in progress. Read by any thread. */
+    private volatile boolean inProgress;
 
-    /** One that goes up to here at least is to be taken whatever the policy says; -1 if none is. */
+    /** The minimum index of a snapshot that was requested regardless of the policy; -1 if none was. */
     private long wantedUpTo = -1;
 
     SnapshotScheduler(NodeContext node, NodeResources parts, LogCompactor compactor) {
@@ -65,7 +68,7 @@ public final class SnapshotScheduler {
         this.sinceNanos = parts.machinesLoop().nanoTime();
     }
 
-    /** A snapshot that has its place on the disk before it is its turn. */
+    /** A snapshot whose content is already on disk and that waits to be made current. */
     private record Written(SnapshotStore.Writer writer) implements LogCompactor.Taking {
         @Override
         public boolean take(SnapshotStore snapshots) throws IOException {
@@ -75,20 +78,20 @@ public final class SnapshotScheduler {
         }
 
         @Override
-        public boolean holdsRoom() {
+        public boolean usesDiskSpace() {
             return true;
         }
 
         @Override
-        public void giveUp() throws IOException {
+        public void abandon() throws IOException {
             writer.close();
         }
     }
 
-    /** What the machines begin with. */
+    /** The state and cached results loaded from a snapshot. */
     record Loaded(AppliedState state, ResultCache results) {}
 
-    /** From the current snapshot into new machines; what is not in it stays as it is. */
+    /** Restores new state machines from the current snapshot. Those that it does not contain stay unchanged. */
     Loaded load(Collection<HostedMachine<?, ?>> machines) throws IOException {
         logBytes = 0;
         entries = 0;
@@ -101,10 +104,10 @@ public final class SnapshotScheduler {
             SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
             AppliedState state = AppliedState.of(reader.snapshot().point(), in.sessions());
             if (!in.isOfMachines()) {
-                throw new InvalidDataException("The snapshot up to "
+                throw new InvalidDataException("The snapshot up to index "
                         + reader.snapshot().point().index()
-                        + " is of a log that was compacted by its user: this cluster has no machines. Resume the member"
-                        + " without any.");
+                        + " holds events from an application-compacted log, so this cluster does not use state"
+                        + " machines. Resume the member without state machines.");
             }
             ResultCache results = in.results();
             restore(in, machines);
@@ -118,23 +121,23 @@ public final class SnapshotScheduler {
         for (String name = in.machine(); name != null; name = in.machine()) {
             HostedMachine<?, ?> machine = byName.get(name);
             if (machine == null) {
-                throw new InvalidDataException("The snapshot holds a machine named '" + name
-                        + "', which was not registered at this member; it has "
+                throw new InvalidDataException("The snapshot contains state machine '" + name
+                        + "', which is not registered on this member. Registered state machines: "
                         + MachineRegistry.names(machines.stream().map(HostedMachine::type)) + ".");
             }
             InputStream content = in.content();
             try {
                 machine.machine().restore(content);
             } catch (IOException | RuntimeException e) {
-                throwIfStored(e);
-                throw new InvalidDataException("The machine '" + name + "' can't read its snapshot: " + e, e);
+                rethrowStorageFailure(e);
+                throw new InvalidDataException("State machine '" + name + "' failed to restore its snapshot: " + e, e);
             }
-            content.transferTo(java.io.OutputStream.nullOutputStream()); // it need not have asked for the end
+            content.transferTo(java.io.OutputStream.nullOutputStream()); // restore() may not have read to the end
         }
     }
 
-    /** What the disk is to blame for is mended, however the machine has wrapped it. */
-    private static void throwIfStored(Exception failure) throws StorageException {
+    /** Rethrows a storage failure that the state machine may have wrapped, so that it can be repaired. */
+    private static void rethrowStorageFailure(Exception failure) throws StorageException {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof StorageException stored) {
                 throw stored;
@@ -147,14 +150,17 @@ public final class SnapshotScheduler {
         entries += run.size();
     }
 
-    /** The next time that none is under way one is taken, though none is due, unless there is one by then. */
+    /**
+     * Requests a snapshot regardless of the policy. It is taken once no other is in progress, unless one that reaches
+     * the index exists by then.
+     */
     void want(long upTo) {
         wantedUpTo = Math.max(wantedUpTo, upTo);
     }
 
-    /** Any thread. */
-    boolean isUnderWay() {
-        return underWay;
+    /** Returns whether a snapshot is in progress. Called by any thread. */
+    boolean isInProgress() {
+        return inProgress;
     }
 
     private boolean isWanted() {
@@ -163,13 +169,13 @@ public final class SnapshotScheduler {
         return wantedUpTo >= 0 && !isThere;
     }
 
-    /** Takes one if the policy says so, and none is under way. */
+    /** Takes a snapshot if one was requested or the policy says that one is due, unless one is in progress. */
     void takeIfDue(AppliedState state, ResultCache results, Collection<HostedMachine<?, ?>> machines) {
-        if (underWay) {
+        if (inProgress) {
             return;
         }
         boolean isWanted = isWanted();
-        wantedUpTo = -1; // if it comes to nothing, whoever wants it says so again
+        wantedUpTo = -1; // if this attempt fails, the requester asks again
         if (!isWanted && (entries == 0 || isTooSoon())) {
             return;
         }
@@ -179,10 +185,10 @@ public final class SnapshotScheduler {
                 entries,
                 current == null ? 0 : current.fileBytes(),
                 java.time.Duration.ofNanos(parts.machinesLoop().nanoTime() - sinceNanos));
-        underWay = true;
+        inProgress = true;
         try {
             if (!isWanted && !parts.compactionPolicy().isDue(situation)) {
-                underWay = false;
+                inProgress = false;
                 return;
             }
             take(state, results, machines);
@@ -192,7 +198,7 @@ public final class SnapshotScheduler {
     }
 
     private boolean isTooSoon() {
-        return logBytes < notBeforeBytes && parts.machinesLoop().nanoTime() - againAtNanos < 0;
+        return logBytes < notBeforeBytes && parts.machinesLoop().nanoTime() - retryAtNanos < 0;
     }
 
     private void take(AppliedState state, ResultCache results, Collection<HostedMachine<?, ?>> machines)
@@ -223,7 +229,7 @@ public final class SnapshotScheduler {
         CompletableFuture<Void> done = new CompletableFuture<>();
         done.whenComplete((nothing, failure) -> parts.machinesLoop().execute(() -> {
             if (failure == null) {
-                logBytes = Math.max(0, logBytes - takenBytes); // less where another has come from elsewhere
+                logBytes = Math.max(0, logBytes - takenBytes); // negative if a snapshot was installed meanwhile
                 entries = Math.max(0, entries - takenEntries);
                 sinceNanos = parts.machinesLoop().nanoTime();
             }
@@ -232,7 +238,7 @@ public final class SnapshotScheduler {
         node.loop().execute(() -> compactor.begin(point.index(), taking, done));
     }
 
-    /** Some machine hands out no view: all are written now, and commands wait. */
+    /** Writes all state machines on the current thread, blocking commands. Used if any of them provides no view. */
     private SnapshotStore.Writer writeHere(
             SnapshotPoint point,
             SessionTable sessions,
@@ -256,13 +262,13 @@ public final class SnapshotScheduler {
     }
 
     private void ended(@Nullable Throwable failure) {
-        underWay = false;
+        inProgress = false;
         notBeforeBytes = 0;
         if (failure == null) {
             return;
         }
         notBeforeBytes = logBytes + logBytes / 4;
-        againAtNanos = parts.machinesLoop().nanoTime() + AGAIN_NANOS;
+        retryAtNanos = parts.machinesLoop().nanoTime() + RETRY_DELAY_NANOS;
         if (failure instanceof IOException storage && !(failure instanceof StorageFullException)) {
             node.loop().execute(() -> node.storageFailed(storage));
         } else {
@@ -270,7 +276,7 @@ public final class SnapshotScheduler {
                     .say(
                             Level.WARN,
                             failure,
-                            "No snapshot of the machines came about; it is tried again later: {}",
+                            "Failed to take a snapshot of the state machines; will retry later: {}",
                             failure.toString());
         }
     }

@@ -48,12 +48,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Has a member's machines carry out what is committed, in order, each once, and answers who waits for that. Goes at a pace of
- * its own: entries come as to a listener, from memory or from disk. Owned by the machines' loop, where the machines run too.
+ * Applies committed entries to a member's state machines, in order and exactly once, and completes the commands and
+ * reads that wait for them. It runs at its own pace, receiving entries from memory or disk as a log listener does. This
+ * class and the state machines run on the state machine loop.
  */
 public final class StateMachineRunner implements CommandResultSource {
-    /** So often it is looked whether a snapshot is due, besides after commands. */
-    private static final long LOOK_NANOS = 1_000_000_000L;
+    /** The interval between checks for a due snapshot, in addition to the check after applying commands. */
+    private static final long SNAPSHOT_CHECK_NANOS = 1_000_000_000L;
 
     private final NodeContext node;
     private final NodeMonitor monitor;
@@ -62,59 +63,62 @@ public final class StateMachineRunner implements CommandResultSource {
     private final NodeResources parts;
     private final EventLoop loop;
 
-    /** What is to be carried out; apart from what others listen to, so that no other thread stands in between. */
+    /**
+     * Supplies the entries to apply. It is separate from the listeners' dispatcher to avoid a hop through another
+     * thread.
+     */
     private final EntryDispatcher entries;
 
     private final SnapshotScheduler snapshots;
 
-    /** By the number that commands carry, in its order. */
+    /** The state machines, sorted by the id that their commands carry. */
     private final Map<Integer, HostedMachine<?, ?>> machines = new TreeMap<>();
 
-    /** The same, to look up the machine of each command. */
+    /** The same state machines, in a map for fast lookup on each command. */
     private final LongMap<HostedMachine<?, ?>> machineOf = new LongMap<>();
 
-    /** Of the entries that are being carried out. */
+    /** A reusable view of the payloads being applied. */
     private final PayloadView payloads = new PayloadView();
 
-    private SkipRegistry operator = new SkipRegistry();
+    private SkipRegistry skips = new SkipRegistry();
     private ResultCache results = new ResultCache();
 
-    /** Who hears of the commands of clients that are connected here. */
+    /** Sends results to the clients connected to this member. */
     private final ClientResultSender clients;
 
-    /** What the log comes to at the last entry that was carried out; null before the snapshot that is here was loaded. */
+    /** The state at the last applied entry; null until the local snapshot has been loaded. */
     private @Nullable AppliedState state;
 
     private EntryDispatcher.@Nullable Feed feed;
 
-    private final ResultWaiters claims = new ResultWaiters(this::callbacks);
+    private final ResultWaiters resultWaiters = new ResultWaiters(this::callbacks);
 
-    /** Who waits until an index is carried out. */
+    /** Waiters, keyed by the index that must be applied before they run. */
     private final TreeMap<Long, List<Waiter>> waiting = new TreeMap<>();
 
-    /** Why nothing more is carried out; null as long as it is. */
+    /** The reason why the state machines are halted; null while they are running. */
     private @Nullable MachineHaltedException halted;
 
-    /** How far they have been since the member began: reads don't go back where machines begin anew. */
+    /** The highest index applied since the member started. It keeps reads monotonic when state machines are rebuilt. */
     private long reached;
 
-    /** They have got to what has halted them, and look for an order to skip it in what comes after that. */
-    private boolean isLooking;
+    /** Whether the state machines have reached the halting entry, and later entries are scanned for a skip request. */
+    private boolean isScanningForSkip;
 
-    /** Set by whoever ends the member, before the loops end. */
+    /** Why the member stopped. Set by the stopping thread before the event loops end. */
     private volatile @Nullable RaftException closed;
 
-    /** What is being read, by numbers, in the order in which it was asked for. Guarded by itself. */
+    /** Pending reads by sequence number, in request order. Guarded by itself. */
     private final Map<Long, CompletableFuture<?>> reading = new LinkedHashMap<>();
 
     private final AtomicLong readNumbers = new AtomicLong();
 
-    /** Whether {@link #state} is what the log comes to. */
+    /** Whether {@link #state} has been loaded and is valid. */
     private volatile boolean isLoaded;
 
     private volatile MachinesStatus status = new MachinesStatus(0, 0, "");
 
-    /** Hears that an index was carried out, or why it will not be. Called on the machines' loop. */
+    /** Callbacks for when an index has been applied, or never will be. Called on the state machine loop. */
     private record Waiter(Runnable reached, Consumer<RaftException> failed) {}
 
     public StateMachineRunner(
@@ -132,33 +136,33 @@ public final class StateMachineRunner implements CommandResultSource {
         this.loop = parts.machinesLoop();
         this.entries = new EntryDispatcher(
                 loop, parts.store(), (failure, again) -> corruption.found(failure, again), broken -> node.log()
-                        .say(Level.WARN, broken, "The machines could not be told of entries."));
+                        .say(Level.WARN, broken, "Failed to deliver entries to the state machines."));
         this.snapshots = new SnapshotScheduler(node, parts, compactor);
         this.clients =
                 new ClientResultSender(packet -> node.loop().execute(() -> toClient.accept(packet.session(), packet)));
     }
 
-    /** At the start of the member. Called by the node's loop. */
+    /** Starts loading the state machines. Called on the node's event loop when the member starts. */
     public void begin() {
         loop.execute(this::load);
-        scheduleLook();
+        scheduleSnapshotCheck();
     }
 
-    /** Where nothing is applied a snapshot may be due all the same: by its age. */
-    private void scheduleLook() {
-        loop.schedule(LOOK_NANOS, () -> {
+    /** Checks periodically, because a snapshot can become due by age while nothing is applied. */
+    private void scheduleSnapshotCheck() {
+        loop.schedule(SNAPSHOT_CHECK_NANOS, () -> {
             if (closed == null) {
                 takeSnapshotIfDue();
-                scheduleLook();
+                scheduleSnapshotCheck();
             }
         });
     }
 
     /**
-     * Takes one at once, since something is damaged that it would stand for. Called by any thread.
+     * Takes a snapshot immediately, to cover or replace corrupt data. Called by any thread.
      *
-     * @param upTo they need to have carried out the log up to here
-     * @return false if they can't
+     * @param upTo the index up to which the state machines must have applied the log
+     * @return false if the state machines cannot take such a snapshot now
      */
     public boolean takeSnapshot(long upTo) {
         MachinesStatus now = status;
@@ -172,9 +176,9 @@ public final class StateMachineRunner implements CommandResultSource {
         return canTake;
     }
 
-    /** Whether one is being written, or about to be. Any thread. */
+    /** Returns whether a snapshot is being written or is about to be. Called by any thread. */
     public boolean isTakingSnapshot() {
-        return snapshots.isUnderWay();
+        return snapshots.isInProgress();
     }
 
     private void takeSnapshotIfDue() {
@@ -184,7 +188,7 @@ public final class StateMachineRunner implements CommandResultSource {
         }
     }
 
-    /** A snapshot has taken the place of the log. Called by the node's loop. */
+    /** Reloads the state machines after a snapshot has replaced the log. Called on the node's event loop. */
     public void installed(long index) {
         entries.installed(index);
         loop.execute(() -> {
@@ -195,19 +199,22 @@ public final class StateMachineRunner implements CommandResultSource {
         });
     }
 
-    /** Begins from the current snapshot, or from nothing, with new machines; what has halted them does so unless that covers it. */
+    /**
+     * Creates new state machines and restores them from the current snapshot, if there is one. A halt stays in effect
+     * unless the snapshot covers the halting entry.
+     */
     private void load() {
         if (closed != null) {
             return;
         }
-        state = null; // nothing is read meanwhile
+        state = null; // reads wait until loading completes
         isLoaded = false;
-        isLooking = false;
-        SortedSet<Long> passed = operator.passed();
-        operator = new SkipRegistry();
+        isScanningForSkip = false;
+        SortedSet<Long> skipped = skips.skipped();
+        skips = new SkipRegistry();
         machines.clear();
         machineOf.clear();
-        host(SkipRegistry.TYPE.id(), new HostedMachine<>(SkipRegistry.TYPE, operator));
+        host(SkipRegistry.TYPE.id(), new HostedMachine<>(SkipRegistry.TYPE, skips));
         SnapshotScheduler.Loaded loaded;
         try {
             for (RegisteredMachine<?, ?> spec : parts.machines()) {
@@ -228,7 +235,7 @@ public final class StateMachineRunner implements CommandResultSource {
         if (halted != null && now.index() >= halted.index()) {
             halted = null;
         }
-        passed.forEach(operator::pass);
+        skipped.forEach(skips::skip);
         progressed(now);
         feed(now.index() + 1);
     }
@@ -241,7 +248,7 @@ public final class StateMachineRunner implements CommandResultSource {
     private static <C, R> HostedMachine<C, R> hosted(RegisteredMachine<C, R> spec) {
         return new HostedMachine<>(
                 spec.type(),
-                Objects.requireNonNull(spec.factory().get(), "The factory of " + spec.type() + " gave null."));
+                Objects.requireNonNull(spec.factory().get(), "The factory of " + spec.type() + " returned null."));
     }
 
     private void feed(long from) {
@@ -253,10 +260,10 @@ public final class StateMachineRunner implements CommandResultSource {
         EntryDispatcher.Feed begun = entries.feed(from, Long.MAX_VALUE, sink);
         feed = begun;
         sink.feed = begun;
-        begun.credit(Long.MAX_VALUE); // they are through with what they are given when they take more
+        begun.credit(Long.MAX_VALUE); // no flow control needed: each batch is fully applied before the next
     }
 
-    /** Takes entries of one feed, as long as no later one has taken its place. */
+    /** Receives the entries of one feed, and ignores them once a newer feed has replaced it. */
     private final class Sink implements EntryDispatcher.Sink {
         private EntryDispatcher.@Nullable Feed feed;
 
@@ -276,12 +283,12 @@ public final class StateMachineRunner implements CommandResultSource {
         }
     }
 
-    /** These were applied. Called by the node's loop. */
+    /** Passes on entries that the node has applied. Called on the node's event loop. */
     public void applied(List<LogEntry> applied, long durableIndex) {
         entries.applied(applied, durableIndex);
     }
 
-    /** More is durable. Called by the node's loop. */
+    /** Reports that the durable index has advanced. Called on the node's event loop. */
     public void durable(long durableIndex) {
         entries.durable(durableIndex);
     }
@@ -292,21 +299,21 @@ public final class StateMachineRunner implements CommandResultSource {
             return;
         }
         MachineHaltedException why = halted;
-        if (why != null && isLooking) {
-            lookForHelp(entries, why.index(), now);
+        if (why != null && isScanningForSkip) {
+            scanForSkip(entries, why.index(), now);
         } else {
             apply(entries, now);
         }
     }
 
-    /** Whether an operator has had the machines skip what has halted them. */
-    private void lookForHelp(List<LogEntry> entries, long index, AppliedState now) {
+    /** Resumes applying if the entries contain an operator's request to skip the halting entry. */
+    private void scanForSkip(List<LogEntry> entries, long index, AppliedState now) {
         for (LogEntry entry : entries) {
-            if (SkipRegistry.isOrderToSkip(entry, index)) {
-                node.log().warn("Entry {} is skipped, as entry {} says.", index, entry.index());
-                operator.pass(index);
+            if (SkipRegistry.isSkipRequest(entry, index)) {
+                node.log().warn("Skipping entry {}, as requested by entry {}.", index, entry.index());
+                skips.skip(index);
                 halted = null;
-                isLooking = false;
+                isScanningForSkip = false;
                 progressed(now);
                 feed(now.index() + 1);
                 return;
@@ -324,7 +331,7 @@ public final class StateMachineRunner implements CommandResultSource {
             }
         }
         if (beforeHalt < entries.size()) {
-            isLooking = true; // an operator may say further on that it is to be skipped
+            isScanningForSkip = true; // a later entry may be an operator's request to skip the halting entry
             feed(haltedIndex + 1);
         }
         payloads.clear();
@@ -333,22 +340,23 @@ public final class StateMachineRunner implements CommandResultSource {
         takeSnapshotIfDue();
     }
 
-    /** Whether they go on after it. */
+    /** Applies a run of entries. Returns whether applying should continue. */
     private boolean apply(EntryRun run, AppliedState now) {
         LogEntry first = run.first();
         if (first.index() != now.index() + 1) {
             throw new IllegalStateException(
-                    "Entry " + first.index() + " came to the machines after " + now.index() + ".");
+                    "The state machines received entry " + first.index() + " out of order, after entry "
+                            + now.index() + ".");
         }
-        int count = first.kind() == EntryKind.DATA ? carryOut(run) : 1;
+        int count = first.kind() == EntryKind.DATA ? applyCommands(run) : 1;
         if (count == 0) {
-            return false; // they begin anew
+            return false; // the state machines are being rebuilt
         }
         EntryRun applied = run.part(0, count);
         now.apply(applied);
         snapshots.applied(applied);
         if (first.kind() == EntryKind.SESSION) {
-            results.forget(first.session()); // of one that had the id before
+            results.forget(first.session()); // results of an earlier session with the same id
         }
         if (first.kind() == EntryKind.SESSION || first.kind() == EntryKind.CONFIG) {
             results.retain(session -> isOpen(now, session));
@@ -360,21 +368,24 @@ public final class StateMachineRunner implements CommandResultSource {
         return now.sessions().get(session) != null;
     }
 
-    /** How many were carried out: all, unless the member stops. 0 if one could not be: then nothing counts that the machines have done. */
-    private int carryOut(EntryRun run) {
+    /**
+     * Applies a run of commands and returns how many were applied: all, unless the member is stopping. Returns 0 if a
+     * command failed, in which case the state machines are discarded and rebuilt.
+     */
+    private int applyCommands(EntryRun run) {
         LogEntry first = run.first();
         HostedMachine<?, ?> machine = machineOf.get(first.machine());
         int count = 0;
         int position = 0;
         try {
             do {
-                carryOut(machine, first, count, payloads.of(run, position));
+                applyCommand(machine, first, count, payloads.of(run, position));
                 position += run.lengthAt(position);
             } while (++count < run.size() && closed == null);
             return count;
         } catch (RuntimeException | Error e) {
             if (isFatal(e)) {
-                state = null; // a machine may have half of the command: no snapshot is taken of that
+                state = null; // the command may be partly applied, so no snapshot may be taken
             }
             rethrowFatal(e);
             halt(first.index() + count, machine, e);
@@ -382,24 +393,24 @@ public final class StateMachineRunner implements CommandResultSource {
         }
     }
 
-    /** The command that comes so many after the first of its run. */
-    private <C, R> void carryOut(@Nullable HostedMachine<C, R> machine, LogEntry first, int after, ByteBuffer payload) {
+    /** Applies the command at offset {@code after} from the first entry of its run. */
+    private <C, R> void applyCommand(@Nullable HostedMachine<C, R> machine, LogEntry first, int after, ByteBuffer payload) {
         long index = first.index() + after;
-        if (operator.hasPassed(index)) {
-            String said = "An operator has had this command skipped.";
-            keep(first, after, new CommandOutcome<>(null, said), SkipRegistry.TYPE);
+        if (skips.isSkipped(index)) {
+            String message = "This command was skipped by an operator.";
+            recordResult(first, after, new CommandOutcome<>(null, message), SkipRegistry.TYPE);
         } else if (machine != null) {
-            keep(first, after, machine.apply(index, first, payload), machine.type());
+            recordResult(first, after, machine.apply(index, first, payload), machine.type());
         } else {
             throw new IllegalStateException("Entry " + index
-                    + " is for a machine that was not registered at this member, which has "
+                    + " is for a state machine that is not registered on this member. Registered state machines: "
                     + MachineRegistry.names(machines.values().stream().map(HostedMachine::type))
-                    + ". Register the same machines at all members.");
+                    + ". Register the same state machines on all members.");
         }
     }
 
-    /** For whoever waits for the command, or sends it again. */
-    private <R> void keep(LogEntry first, int after, CommandOutcome<R> outcome, MachineType<?, R> type) {
+    /** Caches a command's result for retries, and passes it to any waiting caller. */
+    private <R> void recordResult(LogEntry first, int after, CommandOutcome<R> outcome, MachineType<?, R> type) {
         long session = first.session();
         if (session == 0) {
             return;
@@ -407,34 +418,37 @@ public final class StateMachineRunner implements CommandResultSource {
         long sequence = first.sequence() + after;
         byte[] encoded = outcome.encode(type.results());
         results.add(session, sequence, encoded);
-        if (first.index() + after > reached) { // else they begin anew, and it was said before
-            clients.carriedOut(session, sequence, encoded);
+        if (first.index() + after > reached) { // otherwise this is a replay, and the result was sent before
+            clients.applied(session, sequence, encoded);
         }
-        claims.carriedOut(session, sequence, outcome);
+        resultWaiters.carriedOut(session, sequence, outcome);
     }
 
-    /** What the machine has made of the command until it failed is nobody's to see: they begin anew, and stop before it. */
+    /**
+     * Halts at a failed command. Its partial effects must not be visible, so the state machines are rebuilt and
+     * replayed up to the preceding entry.
+     */
     private void halt(long index, @Nullable HostedMachine<?, ?> machine, Throwable cause) {
         String who = machine == null
-                ? "The machines"
-                : "The machine " + machine.type().name();
+                ? "The state machines"
+                : "State machine " + machine.type().name();
         MachineHaltedException why = new MachineHaltedException(
-                who + " could not carry out entry " + index + ", and this member's machines have stopped before it: "
+                who + " failed to apply entry " + index + ". This member's state machines are halted before it: "
                         + cause,
                 index,
                 cause);
         node.loop().execute(() -> monitor.failed(String.valueOf(why.getMessage()), cause));
         halted = why;
         reached = Math.max(reached, index - 1);
-        show(); // before anybody is told
+        publishStatus(); // before any caller is notified
         clients.flush();
         clients.sessions().forEach(session -> refuse(session, why));
-        claims.giveUp(() -> again(why));
-        drained(waiting.tailMap(index)).forEach(waiter -> waiter.failed().accept(again(why)));
+        resultWaiters.failPending(() -> copyOf(why));
+        drained(waiting.tailMap(index)).forEach(waiter -> waiter.failed().accept(copyOf(why)));
         load();
     }
 
-    /** Those who wait no more. */
+    /** Removes and returns all waiters in the map. */
     private static List<Waiter> drained(Map<Long, List<Waiter>> part) {
         List<Waiter> waiters = new ArrayList<>();
         part.values().forEach(waiters::addAll);
@@ -442,8 +456,8 @@ public final class StateMachineRunner implements CommandResultSource {
         return waiters;
     }
 
-    /** Each caller gets one of its own, to which its own stack is added. */
-    private static MachineHaltedException again(MachineHaltedException why) {
+    /** Copies the exception, so that each caller can add its own stack trace. */
+    private static MachineHaltedException copyOf(MachineHaltedException why) {
         return new MachineHaltedException(
                 String.valueOf(why.getMessage()), why.index(), Objects.requireNonNull(why.getCause()));
     }
@@ -453,7 +467,7 @@ public final class StateMachineRunner implements CommandResultSource {
         node.loop().execute(() -> toClient.accept(session, refused));
     }
 
-    private void show() {
+    private void publishStatus() {
         MachineHaltedException why = halted;
         status = new MachinesStatus(
                 reached, why == null ? 0 : why.index(), why == null ? "" : String.valueOf(why.getMessage()));
@@ -461,38 +475,42 @@ public final class StateMachineRunner implements CommandResultSource {
 
     private void progressed(AppliedState now) {
         reached = Math.max(reached, now.index());
-        show();
+        publishStatus();
         drained(waiting.headMap(now.index(), true))
                 .forEach(waiter -> waiter.reached().run());
-        claims.answerUpTo(now.index(), results);
+        resultWaiters.answerUpTo(now.index(), results);
     }
 
     private void callbacks(Runnable task) {
         parts.callbackLoop().executeHere(task);
     }
 
-    /** Own commands are committed, in the order of the log. Called by the node's loop, before their entries are delivered. */
+    /**
+     * Registers this member's own committed commands, in log order. Called on the node's event loop before their
+     * entries are delivered.
+     */
     public void claim(List<CommittedCommands> committed) {
         loop.execute(() -> {
             MachineHaltedException why = halted;
             for (CommittedCommands claim : committed) {
                 if (why != null && claim.machine() != SkipRegistry.TYPE.id()) {
-                    claims.giveUp(claim, why.index(), () -> again(why));
+                    resultWaiters.failPending(claim, why.index(), () -> copyOf(why));
                 }
-                claims.add(claim);
+                resultWaiters.add(claim);
             }
             AppliedState now = state;
-            claims.answerUpTo(now == null ? 0 : now.index(), results);
+            resultWaiters.answerUpTo(now == null ? 0 : now.index(), results);
             RaftException reason = closed;
             if (reason != null) {
-                claims.giveUp(() -> unsettled(reason));
+                resultWaiters.failPending(() -> unsettled(reason));
             }
         });
     }
 
     private static OutcomeUnknownException unsettled(RaftException reason) {
         return new OutcomeUnknownException(
-                "The command is in the log, and takes effect once; the member stopped before it did so here.", reason);
+                "The command is committed and takes effect exactly once, but this member stopped before applying it.",
+                        reason);
     }
 
     @Override
@@ -514,13 +532,13 @@ public final class StateMachineRunner implements CommandResultSource {
     public void again(long session, Session.Run committed) {
         loop.execute(() -> {
             AppliedState now = state;
-            // Machines that begin anew say nothing of what they have carried out before: so it is waited for.
+            // Rebuilt state machines do not resend results during replay, so wait for the replay and send them here.
             long known = Math.min(reached, committed.firstIndex() + committed.count() - 1);
             if (closed != null || known < committed.firstIndex()) {
                 return;
             }
             long last = committed.firstSequence() + known - committed.firstIndex();
-            Runnable tell = () -> clients.again(session, committed.firstSequence(), last, results);
+            Runnable tell = () -> clients.resend(session, committed.firstSequence(), last, results);
             if (now != null && now.index() >= known) {
                 tell.run();
             } else {
@@ -529,7 +547,10 @@ public final class StateMachineRunner implements CommandResultSource {
         });
     }
 
-    /** Reads from a machine when an index was carried out; {@code result} completes on the delivery loop. Called by any thread. */
+    /**
+     * Queries a state machine once an index has been applied. {@code result} completes on the callback loop. Called by
+     * any thread.
+     */
     public <C, R> void read(int machine, C query, long index, CompletableFuture<R> result) {
         long number = readNumbers.incrementAndGet();
         synchronized (reading) {
@@ -551,9 +572,9 @@ public final class StateMachineRunner implements CommandResultSource {
     }
 
     /**
-     * As {@link #read}, with what the machine's codecs write; {@code result} completes on the machines' loop.
+     * Like {@link #read}, but with an encoded query and result. {@code result} completes on the state machine loop.
      *
-     * @param machine one that is registered
+     * @param machine the id of a registered state machine
      */
     public void readEncoded(int machine, byte[] query, long index, CompletableFuture<byte[]> result) {
         Runnable reached = () -> {
@@ -578,7 +599,7 @@ public final class StateMachineRunner implements CommandResultSource {
             } else if (now != null && now.index() >= needed) {
                 waiter.reached().run();
             } else if (why != null && needed >= why.index()) {
-                waiter.failed().accept(again(why));
+                waiter.failed().accept(copyOf(why));
             } else {
                 waiting.computeIfAbsent(needed, i -> new ArrayList<>()).add(waiter);
             }
@@ -589,10 +610,10 @@ public final class StateMachineRunner implements CommandResultSource {
         callbacks(() -> result.completeExceptionally(failure));
     }
 
-    @SuppressWarnings("unchecked") // whoever reads has shown the machine's type
+    @SuppressWarnings("unchecked") // the caller has supplied the state machine's type
     private <C, R> void query(int id, C query, CompletableFuture<R> result) {
         if (result.isDone()) {
-            return; // nobody waits any more
+            return; // the caller is no longer waiting
         }
         HostedMachine<C, R> machine = (HostedMachine<C, R>) machines.get(id);
         try {
@@ -610,20 +631,20 @@ public final class StateMachineRunner implements CommandResultSource {
         }
     }
 
-    /** What is no matter of one machine's code. */
+    /** Returns whether a failure affects the whole JVM rather than one state machine. */
     private static boolean isFatal(Throwable failure) {
         return failure instanceof VirtualMachineError && !(failure instanceof StackOverflowError);
     }
 
     /**
-     * Before they are told to skip a command. Called by any thread.
+     * Validates a request to skip a command. Called by any thread.
      *
-     * @throws IllegalArgumentException if they are not halted there
+     * @throws IllegalArgumentException if the state machines are not halted at that index
      */
     public void checkIsHaltedAt(long index) {
         MachinesStatus now = status;
         if (index < 1 || now.haltedIndex() != index) {
-            throw new IllegalArgumentException("Entry " + index + " can't be skipped: the machines of this member "
+            throw new IllegalArgumentException("Cannot skip entry " + index + ": this member's state machines "
                     + (now.haltedIndex() == 0 ? "are not halted." : "are halted at " + now.haltedIndex() + "."));
         }
     }
@@ -633,7 +654,7 @@ public final class StateMachineRunner implements CommandResultSource {
         return status;
     }
 
-    /** The member stops. Called by any thread. */
+    /** Fails all pending reads and commands because the member is stopping. Called by any thread. */
     public void close(RaftException reason) {
         List<CompletableFuture<?>> reads;
         synchronized (reading) {
@@ -641,12 +662,12 @@ public final class StateMachineRunner implements CommandResultSource {
             reads = List.copyOf(reading.values());
         }
         RaftException ended = new ClosedException("The member has stopped.", reason);
-        // Not by the calling thread: what a program does with it may take long, and the member is about to stop.
+        // Not on the calling thread: application callbacks may be slow, and the member is about to stop.
         parts.callbackLoop().execute(() -> reads.forEach(read -> read.completeExceptionally(ended)));
         loop.execute(() -> {
             feed = null;
             drained(waiting).forEach(waiter -> waiter.failed().accept(ended));
-            claims.giveUp(() -> unsettled(reason));
+            resultWaiters.failPending(() -> unsettled(reason));
         });
     }
 }

@@ -677,7 +677,7 @@ public final class Cluster implements Machine.Owner {
 
     /** Two things are damaged at once that make up for each other. */
     private static boolean isHopeless(Throwable failure) {
-        return String.valueOf(failure.getMessage()).contains("term and vote are lost, and so is the log's end");
+        return String.valueOf(failure.getMessage()).contains("the vote and the end of the log are all lost");
     }
 
     /** It was removed, its disk knows, and it crashed before anybody heard of it. */

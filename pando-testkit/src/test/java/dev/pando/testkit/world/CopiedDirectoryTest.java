@@ -48,7 +48,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
         assertThat(ends.get(machine))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContainingAll(says)
-                .hasMessageContaining("a data directory must not be used twice, nor copied");
+                .hasMessageContaining("A data directory must not be used twice or copied");
     }
 
     private void assertGoesOn(Machine machine) {
@@ -64,7 +64,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
         copyAndResume();
         cluster.cutOff(copy, List.of(leader, third));
         copy.start(MemberBootstrap.Intent.RESUME, List.of());
-        assertStops(copy, "Member " + id + " runs at " + original.address());
+        assertStops(copy, "Member " + id + " is already running at " + original.address());
         assertGoesOn(original);
     }
 

@@ -129,7 +129,7 @@ final class LogRepairTest {
         isAwayAndDamaged();
         away.setHeapBytes(6_000);
         assertThat(repaired(away))
-                .hasMessageContaining("is more than the 1 KiB that this process can put back at once");
+                .hasMessageContaining("exceed the 1 KiB that this process can repair at once");
         othersDropWhatIsDamaged();
         comesBack(away);
         assertThat(SimulatedCluster.member(away).log().snapshot()).isPresent();

@@ -273,7 +273,7 @@ final class UpgradeTest {
         cluster.runFor(10_000);
         assertThat(refusals).singleElement().satisfies(refusal -> assertThat(refusal)
                 .isInstanceOf(JoinException.class)
-                .hasMessage("The member was refused. " + first.address()
+                .hasMessage("The cluster refused the join request. " + first.address()
                         + ": This cluster has reached protocol level 2, and you know level 1 at most: run a newer"
                         + " version of Pando, which is not held back (maxProtocolLevel)."));
         assertThat(cluster.configuration(first).servers()).hasSize(3);
