@@ -689,7 +689,7 @@ public final class Cluster implements Machine.Owner {
 
     /** Returns whether two things are corrupt at once, each of which is needed to recover the other. */
     private static boolean isHopeless(Throwable failure) {
-        return String.valueOf(failure.getMessage()).contains("term and vote are lost, and so is the log's end");
+        return String.valueOf(failure.getMessage()).contains("the vote and the end of the log are all lost");
     }
 
     /** Detects a member that recorded its removal on disk and crashed before reporting it. */
