@@ -333,9 +333,7 @@ public final class RaftOptions {
      * without it to lift the cap. {@link Status#protocolLevel} reports the current level.
      */
     public RaftOptions maxProtocolLevel(int level) {
-        require(
-                level >= ProtocolLevel.LOWEST,
-                "The maximum protocol level must be at least 1, but was " + level + ".");
+        require(level >= ProtocolLevel.LOWEST, "The maximum protocol level must be at least 1, but was " + level + ".");
         return with(b -> b.maxProtocolLevel = level);
     }
 

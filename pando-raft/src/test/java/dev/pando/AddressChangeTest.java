@@ -129,10 +129,9 @@ final class AddressChangeTest {
         members.set(1, options(1).resume(original.self().address()));
         assertThatThrownBy(() -> options(7).resume(":0"))
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContaining(
-                        "Member " + original.self().id() + " is already running at "
-                                + original.self().address()
-                                + ". A data directory must not be used twice or copied.");
+                .hasMessageContaining("Member " + original.self().id() + " is already running at "
+                        + original.self().address()
+                        + ". A data directory must not be used twice or copied.");
         assertThatThrownBy(() ->
                         options(7).join(":0", List.of(members.get(0).self().address())))
                 .isInstanceOf(InvalidDataException.class)

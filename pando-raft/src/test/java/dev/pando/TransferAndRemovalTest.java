@@ -115,8 +115,9 @@ final class TransferAndRemovalTest {
                             before.status().leader().map(id -> target.self().id()));
             assertThatThrownBy(() -> client.transferLeadership(new MemberId(1, 2)))
                     .isInstanceOf(NotDoneException.class)
-                    .hasMessageStartingWith("Leadership was not transferred: The transfer target must be a voter other than the "
-                            + "leader, but was ");
+                    .hasMessageStartingWith(
+                            "Leadership was not transferred: The transfer target must be a voter other than the "
+                                    + "leader, but was ");
         }
     }
 

@@ -62,8 +62,8 @@ public final class Settings implements AutoCloseable {
         Path data = Path.of("data", args[0].replace(":", ""));
         try (Settings settings = args.length == 1 ? first(data, args[0]) : shared(data, args[0], args[1]);
                 Scanner lines = new Scanner(System.in, UTF_8)) {
-            System.out.println("Ready at " + settings.address()
-                    + ". Enter name=value to set a value, or name to print it.");
+            System.out.println(
+                    "Ready at " + settings.address() + ". Enter name=value to set a value, or name to print it.");
             while (lines.hasNextLine()) {
                 String[] words = lines.nextLine().split("=", 2);
                 if (words.length == 2) {

@@ -16,8 +16,7 @@ final class CommonOptions {
     /** Sets the log level during parsing, because the level is read when the first logger is created. */
     @Option(
             names = CommonFlags.VERBOSE,
-            description =
-                    "Log progress and print stack traces. Default: warnings and one-line errors.")
+            description = "Log progress and print stack traces. Default: warnings and one-line errors.")
     void verbose(boolean on) {
         if (on) {
             System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");

@@ -72,10 +72,9 @@ final class AppendCommandTest {
 
         assertThat(cluster.payloads()).containsExactly("a");
         assertThat(cli.err())
-                .isEqualTo(
-                        "pando append: line 2 exceeds the maximum entry size of 67,108,864 bytes, the 1 before"
-                                + " it were appended, the last at index 4; split the line,"
-                                + " then append again starting from that line\n");
+                .isEqualTo("pando append: line 2 exceeds the maximum entry size of 67,108,864 bytes, the 1 before"
+                        + " it were appended, the last at index 4; split the line,"
+                        + " then append again starting from that line\n");
     }
 
     @Test

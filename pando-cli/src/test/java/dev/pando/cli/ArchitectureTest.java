@@ -38,7 +38,8 @@ final class ArchitectureTest {
         "lab.sim,     lab.sim lab.process options output support"
     })
     void aPackageUsesOnlyTheListedPackages(String name, String allowed) {
-        String[] packages = Stream.of(allowed.split(" ")).map(ArchitectureTest::tree).toArray(String[]::new);
+        String[] packages =
+                Stream.of(allowed.split(" ")).map(ArchitectureTest::tree).toArray(String[]::new);
         noClasses()
                 .that()
                 .resideInAPackage(tree(name))

@@ -25,7 +25,8 @@ final class BackupCommandTest {
         assertThat(cli.run("backup", "--via", "a:1", file())).isZero();
         assertThat(cli.out())
                 .isEqualTo("entries 1 to " + last + " of cluster "
-                        + cluster.status().cluster() + " were written to " + file() + " (8 bytes); `pando start --restore "
+                        + cluster.status().cluster() + " were written to " + file()
+                        + " (8 bytes); `pando start --restore "
                         + file() + "` creates a new cluster from this backup\n");
         assertThat(dir.resolve("b")).hasContent("a backup");
         assertThat(dir).isDirectoryNotContaining("glob:**.part");
@@ -46,8 +47,7 @@ final class BackupCommandTest {
         Files.writeString(dir.resolve("b"), "mine");
         assertThat(cli.run("backup", "--via", "a:1", file())).isEqualTo(1);
         assertThat(cli.err())
-                .isEqualTo("pando backup: " + file()
-                        + " already exists: choose another name, or move that file.\n");
+                .isEqualTo("pando backup: " + file() + " already exists: choose another name, or move that file.\n");
         assertThat(dir.resolve("b")).hasContent("mine");
     }
 

@@ -38,8 +38,9 @@ final class MemberCommandTest {
 
         assertThat(cluster.calls).containsExactly("start :10240");
         assertThat(cli.out())
-                .isEqualTo("member 1a2b3c4d listens on 127.0.0.1:10240, cluster 00000000000000c100000000000000c2, data"
-                        + " in /d/1\nmember 1a2b3c4d closed; restart it with `pando resume` and the same data directory\n");
+                .isEqualTo(
+                        "member 1a2b3c4d listens on 127.0.0.1:10240, cluster 00000000000000c100000000000000c2, data"
+                                + " in /d/1\nmember 1a2b3c4d closed; restart it with `pando resume` and the same data directory\n");
     }
 
     @Test

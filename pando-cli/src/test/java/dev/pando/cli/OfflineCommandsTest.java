@@ -94,7 +94,8 @@ final class OfflineCommandsTest {
         harm(SECOND_PAYLOAD);
         assertThat(cli.run("verify", data.toString())).isEqualTo(1);
         assertThat(cli.out())
-                .contains("damage: " + data.resolve(LOG) + " at offset ", "(entry 2): ", "the member would not start: ");
+                .contains(
+                        "damage: " + data.resolve(LOG) + " at offset ", "(entry 2): ", "the member would not start: ");
 
         assertThat(cli.run("verify", data.toString(), "--json")).isEqualTo(1);
         JsonNode report = Json.parse(cli.out());

@@ -89,10 +89,9 @@ final class RemoveCommandTest {
         cluster.failure = new NotDoneException("The last voter can't be removed.");
         assertThat(cli.run("remove", "5e6f", "--via", "h:1,h:2")).isEqualTo(1);
         assertThat(cli.err())
-                .isEqualTo(
-                        "pando remove: The last voter can't be removed."
-                                + " The operation did not take effect: `pando members --via"
-                                + " h:1,h:2` shows the current members and their states.\n");
+                .isEqualTo("pando remove: The last voter can't be removed."
+                        + " The operation did not take effect: `pando members --via"
+                        + " h:1,h:2` shows the current members and their states.\n");
 
         cluster.failure = new OutcomeUnknownException("Nobody said.");
         assertThat(cli.run("remove", "5e6f", "--via", "h:1")).isEqualTo(3);

@@ -69,7 +69,8 @@ final class StatusCommandTest {
         assertThat(cli.run("status", "--via", "h:1")).isZero();
 
         assertThat(cli.out())
-                .contains("\nprotocol    level 1; 2 once all members support it: waiting for 5e6f7a8b (127.0.0.1:10241)\n");
+                .contains(
+                        "\nprotocol    level 1; 2 once all members support it: waiting for 5e6f7a8b (127.0.0.1:10241)\n");
     }
 
     @Test

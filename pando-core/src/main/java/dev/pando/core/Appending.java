@@ -40,7 +40,11 @@ final class Appending {
         }
         long uncommittedBytes = state.log.uncommittedBytes();
         if (uncommittedBytes > 0 && uncommittedBytes >= state.options.maxUncommittedBytes()) {
-            state.outbox.refuse(state, requestId, Reason.BUSY, uncommittedBytes + " bytes of appended entries are not committed yet. Retry later.");
+            state.outbox.refuse(
+                    state,
+                    requestId,
+                    Reason.BUSY,
+                    uncommittedBytes + " bytes of appended entries are not committed yet. Retry later.");
             return;
         }
         long firstIndex = state.log.lastIndex() + 1;

@@ -75,7 +75,8 @@ final class Ballot extends ByValue {
 
     void persisted(HardState state) {
         if (state.term() > requested.term()) {
-            throw new InvariantViolation(state + " was reported durable, but the last state requested was " + requested + ".");
+            throw new InvariantViolation(
+                    state + " was reported durable, but the last state requested was " + requested + ".");
         }
         boolean isOlder = state.term() < durable.term() || (state.term() == durable.term() && state.vote() == null);
         if (!isOlder) {

@@ -71,7 +71,8 @@ final class EntryCache extends ByValue {
 
     void append(EntryRun run) {
         if (run.first().index() != nextIndex) {
-            throw new InvariantViolation("The next log index is " + nextIndex + ", but the appended entry is " + run.first() + ".");
+            throw new InvariantViolation(
+                    "The next log index is " + nextIndex + ", but the appended entry is " + run.first() + ".");
         }
         if (count == runs.length) {
             grow();

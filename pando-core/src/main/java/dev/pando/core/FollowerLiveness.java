@@ -64,13 +64,14 @@ final class FollowerLiveness {
                 .sorted()
                 .toList();
         if (Quorum.isQuorum(next, id -> is(leader, id, progress -> !progress.isUnresponsive(state.options)))) {
-            return new Obstacle(Reason.NOT_READY, "The leader has not yet received a response from " + named(unheard) + ".");
+            return new Obstacle(
+                    Reason.NOT_READY, "The leader has not yet received a response from " + named(unheard) + ".");
         }
         return new Obstacle(
                 Reason.WOULD_LOSE_QUORUM,
                 "The change would leave too few responsive voters for a quorum. Not responding: " + named(unheard)
                         + ". Start enough of them, first remove those that are permanently lost, or force "
-                                + "the change.");
+                        + "the change.");
     }
 
     /** Tests a member's progress. The leader itself always passes. */

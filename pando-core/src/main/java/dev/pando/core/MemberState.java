@@ -44,8 +44,8 @@ final class MemberState extends ByValue {
         role = new FollowerState();
         installedIndex = stored.snapshot().index(); // the snapshot may have arrived in this term
         if (hardState.term() < log.lastTerm()) {
-            throw new InvariantViolation("The stored term is out of date: the log ends with an entry of term " + log.lastTerm()
-                    + ", but the stored state is " + hardState + ".");
+            throw new InvariantViolation("The stored term is out of date: the log ends with an entry of term "
+                    + log.lastTerm() + ", but the stored state is " + hardState + ".");
         }
     }
 

@@ -44,8 +44,9 @@ final class Membership {
 
     private void whenLeading(long requestId, Function<LeaderState, @Nullable Obstacle> attempt) {
         LeaderState leader = state.leading();
-        Obstacle obstacle =
-                leader == null ? new Obstacle(Reason.NOT_LEADER, "This member is not the leader.") : attempt.apply(leader);
+        Obstacle obstacle = leader == null
+                ? new Obstacle(Reason.NOT_LEADER, "This member is not the leader.")
+                : attempt.apply(leader);
         if (obstacle != null) {
             state.outbox.refuse(state, requestId, obstacle.reason(), obstacle.detail());
         }
@@ -88,7 +89,8 @@ final class Membership {
         if (wanted.basedOn() != 0 && wanted.basedOn() != current.index()) {
             return new Obstacle(
                     Reason.STALE_CONFIGURATION,
-                    "The current configuration is at index " + current.index() + ", but the change was based on index " + wanted.basedOn() + ".");
+                    "The current configuration is at index " + current.index() + ", but the change was based on index "
+                            + wanted.basedOn() + ".");
         }
         Obstacle obstacle = obstacle(leader);
         if (obstacle == null) {
@@ -139,8 +141,8 @@ final class Membership {
             if (!event.knownBy().contains(follower.member) || !liveness.isResponsive(follower)) {
                 return new Obstacle(
                         Reason.UNREACHABLE,
-                        "Member " + follower.member.brief() + " has not recently confirmed that it supports protocol level "
-                                + event.level() + ".");
+                        "Member " + follower.member.brief()
+                                + " has not recently confirmed that it supports protocol level " + event.level() + ".");
             }
         }
         appending.append(leader, current.atLevel(event.level()));
@@ -193,11 +195,15 @@ final class Membership {
         ConfigurationAt current = state.configurationAt();
         if (current.index() > state.log.commitIndex()) {
             return new Obstacle(
-                    Reason.CHANGE_PENDING, "Another membership change is in progress: the configuration at index " + current.index() + " is not committed yet.");
+                    Reason.CHANGE_PENDING,
+                    "Another membership change is in progress: the configuration at index " + current.index()
+                            + " is not committed yet.");
         }
         if (current.configuration().isJoint()) {
             return new Obstacle(
-                    Reason.CHANGE_PENDING, "Another membership change is in progress: the joint configuration at index " + current.index() + " is still in effect.");
+                    Reason.CHANGE_PENDING,
+                    "Another membership change is in progress: the joint configuration at index " + current.index()
+                            + " is still in effect.");
         }
         return null;
     }

@@ -89,8 +89,9 @@ final class RaftLog extends ByValue {
     private void check(StoredLog stored) {
         SnapshotPoint snapshot = stored.snapshot();
         if (snapshot.index() < stored.baseIndex() || snapshot.index() > commitIndex) {
-            throw new InvariantViolation("The log begins after index %d and is committed up to %d, but the snapshot is at index %d."
-                    .formatted(stored.baseIndex(), commitIndex, snapshot.index()));
+            throw new InvariantViolation(
+                    "The log begins after index %d and is committed up to %d, but the snapshot is at index %d."
+                            .formatted(stored.baseIndex(), commitIndex, snapshot.index()));
         }
         if (!matches(snapshot.index(), snapshot.term())) {
             throw new InvariantViolation("The snapshot ends at index %d with term %d, but the log has term %d there."
@@ -237,8 +238,9 @@ final class RaftLog extends ByValue {
      */
     void truncate(long from, long term) {
         if (from <= commitIndex) {
-            throw new InvariantViolation("The leader of term %d conflicts with this log at index %d, but the commit index is %d."
-                    .formatted(term, from, commitIndex));
+            throw new InvariantViolation(
+                    "The leader of term %d conflicts with this log at index %d, but the commit index is %d."
+                            .formatted(term, from, commitIndex));
         }
         if (from <= requestedIndex) {
             truncateFrom = truncateFrom == 0 ? from : Math.min(truncateFrom, from);
@@ -300,8 +302,9 @@ final class RaftLog extends ByValue {
      */
     void restart(SnapshotPoint point, long term) {
         if (point.index() <= commitIndex || point.term() > term) {
-            throw new InvariantViolation("Cannot install a snapshot at index %d of term %d: the commit index is %d and the term %d."
-                    .formatted(point.index(), point.term(), commitIndex, term));
+            throw new InvariantViolation(
+                    "Cannot install a snapshot at index %d of term %d: the commit index is %d and the term %d."
+                            .formatted(point.index(), point.term(), commitIndex, term));
         }
         restart = point;
         truncateFrom = 0;

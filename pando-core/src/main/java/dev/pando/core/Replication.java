@@ -215,7 +215,8 @@ final class Replication {
     private void send(LeaderState leader, Progress progress, List<LogEntry> entries) {
         long previous = progress.nextIndex - 1;
         long last = previous + entries.size();
-        boolean isRemovalNotice = progress.removalIndex != 0 && progress.removalIndex <= Math.min(last, log.commitIndex());
+        boolean isRemovalNotice =
+                progress.removalIndex != 0 && progress.removalIndex <= Math.min(last, log.commitIndex());
         if (!isRemovalNotice) {
             progress.removalNoticeRound = 0;
         } else if (progress.removalNoticeRound == 0) {

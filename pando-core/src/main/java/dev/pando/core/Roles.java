@@ -50,7 +50,8 @@ final class Roles {
     /** Follows the leader of the current term. */
     FollowerState follow(MemberId leader) {
         if (state.role instanceof LeaderState) {
-            throw new InvariantViolation("Both %s and this member are leaders in term %d.".formatted(leader, state.term()));
+            throw new InvariantViolation(
+                    "Both %s and this member are leaders in term %d.".formatted(leader, state.term()));
         }
         if (state.role instanceof CandidateState) {
             becomeFollower();

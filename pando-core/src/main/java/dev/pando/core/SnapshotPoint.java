@@ -21,8 +21,8 @@ public record SnapshotPoint(long index, long term, long timeMs, ConfigurationAt 
     public SnapshotPoint {
         removed = List.copyOf(removed);
         if (configuration.index() > index) {
-            throw new IllegalArgumentException(
-                    "A snapshot up to " + index + " can't contain the configuration at index " + configuration.index() + ".");
+            throw new IllegalArgumentException("A snapshot up to " + index
+                    + " can't contain the configuration at index " + configuration.index() + ".");
         }
     }
 }

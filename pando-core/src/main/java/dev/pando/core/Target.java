@@ -56,7 +56,7 @@ record Target(Configuration configuration, @Nullable String error) {
                 ? null
                 : "Member " + change.member().brief()
                         + " was removed from this cluster. Member ids cannot be reused: join as a new "
-                                + "member, with an empty data directory.";
+                        + "member, with an empty data directory.";
     }
 
     private static @Nullable String validatePresent(Configuration current, MemberId member) {
@@ -70,8 +70,8 @@ record Target(Configuration configuration, @Nullable String error) {
         }
         for (Server other : current.servers()) {
             if (other.id().equals(server.id())) {
-                return "Member " + other.id().brief() + " is already in the cluster, as a " + role(current, other.id()) + " at "
-                        + other.address() + ".";
+                return "Member " + other.id().brief() + " is already in the cluster, as a " + role(current, other.id())
+                        + " at " + other.address() + ".";
             }
         }
         return addressTaken(current, server);

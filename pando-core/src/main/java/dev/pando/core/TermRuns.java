@@ -38,8 +38,9 @@ final class TermRuns extends ByValue {
                 runs.isEmpty() ? lastIndex == baseIndex : firsts[0] == baseIndex + 1 && lastIndex >= this.lastIndex;
         boolean isBase = baseIndex >= 0 && (baseIndex == 0) == (baseTerm == 0);
         if (!fits || !isBase) {
-            throw new InvariantViolation("The term runs %s do not fit a log that begins after index %d of term %d and ends at %d."
-                    .formatted(runs, baseIndex, baseTerm, lastIndex));
+            throw new InvariantViolation(
+                    "The term runs %s do not fit a log that begins after index %d of term %d and ends at %d."
+                            .formatted(runs, baseIndex, baseTerm, lastIndex));
         }
         this.lastIndex = lastIndex;
     }

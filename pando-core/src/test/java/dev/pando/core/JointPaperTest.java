@@ -104,10 +104,14 @@ class JointPaperTest {
         @Test
         void furtherChangesAreRejectedUntilItIsOver() {
             Member member = changing();
-            refuses(member, "Another membership change is in progress: the configuration at index 3 is not committed yet.");
+            refuses(
+                    member,
+                    "Another membership change is in progress: the configuration at index 3 is not committed yet.");
             member.receive(appended(B, A, 2, 3), appended(D, A, 2, 3));
             member.drain();
-            refuses(member, "Another membership change is in progress: the configuration at index 4 is not committed yet.");
+            refuses(
+                    member,
+                    "Another membership change is in progress: the configuration at index 4 is not committed yet.");
             member.persisted();
             member.receive(appended(D, A, 2, 4));
             member.drain();

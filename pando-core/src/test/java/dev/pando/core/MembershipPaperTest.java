@@ -101,7 +101,8 @@ class MembershipPaperTest {
         void onlyTheLeaderChangesTheMembership() {
             Member member = Member.following(A, B, C);
             member.reconfigure(new Change.Remove(C));
-            member.does(ready(0).answer(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member is not the leader.")));
+            member.does(
+                    ready(0).answer(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member is not the leader.")));
         }
 
         @Test
@@ -559,7 +560,7 @@ class MembershipPaperTest {
                     A,
                     "Member " + C.brief()
                             + " was removed from this cluster. Member ids cannot be reused: join as a new "
-                                    + "member, with an empty data directory.")));
+                            + "member, with an empty data directory.")));
         }
 
         @Test

@@ -132,7 +132,13 @@ class RaiseLevelTest {
         Member member = Member.leading(A, B, C);
         member.reconfigure(new Change.AddReplica(server(D)));
         member.drain();
-        assertRefused(member, Reason.CHANGE_PENDING, "Another membership change is in progress: the configuration at index 3 is not committed yet.", B, C, D);
+        assertRefused(
+                member,
+                Reason.CHANGE_PENDING,
+                "Another membership change is in progress: the configuration at index 3 is not committed yet.",
+                B,
+                C,
+                D);
     }
 
     @Test

@@ -77,8 +77,9 @@ class ReconfigureTest {
         void areMadeInTheirOrder() {
             Member member = Member.leading(A, B, C);
             Server successor = new Server(D, server(C).address());
-            String detail = "The address host-c:1 belongs to member 00000000. If that member is permanently lost, join as"
-                    + " its replacement.";
+            String detail =
+                    "The address host-c:1 belongs to member 00000000. If that member is permanently lost, join as"
+                            + " its replacement.";
             assertRefused(member, Reason.IMPOSSIBLE, detail, new Change.AddLearner(successor), new Change.Remove(C));
             member.reconfigure(new Change.Remove(C), new Change.AddLearner(successor));
             assertThat(member.core.configuration())
@@ -197,7 +198,10 @@ class ReconfigureTest {
             member.does(ready(2).answer(new Outcome.Reconfiguring(1, 3, 2, true)));
             member.reconfigure(new Change.Promote(C)); // it votes still, but not for long
             member.does(ready(2).answer(new Outcome.Refused(
-                    1, Reason.CHANGE_PENDING, A, "Another membership change is in progress: the configuration at index 3 is not "
+                    1,
+                    Reason.CHANGE_PENDING,
+                    A,
+                    "Another membership change is in progress: the configuration at index 3 is not "
                             + "committed yet.")));
         }
 
@@ -207,7 +211,10 @@ class ReconfigureTest {
             List<Change> changes = List.of(new Change.Remove(B), new Change.Remove(C));
             member.core.step(new Event.Reconfigure(1, new Reconfiguration(2, changes, true)));
             member.does(ready(2).answer(new Outcome.Refused(
-                    1, Reason.STALE_CONFIGURATION, A, "The current configuration is at index 1, but the change was based on index 2.")));
+                    1,
+                    Reason.STALE_CONFIGURATION,
+                    A,
+                    "The current configuration is at index 1, but the change was based on index 2.")));
             member.core.step(new Event.Reconfigure(1, new Reconfiguration(1, changes, false)));
             assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(1, 3, 2, true));
         }
@@ -344,9 +351,10 @@ class ReconfigureTest {
 
     @Nested
     class WhoeverDoesNotAnswer {
-        private static final String C_AND_D = "The change would leave too few responsive voters for a quorum. Not responding: member 00000000 "
-                + "at"
-                + " host-c:1, member 00000000 at host-d:1. Start enough of them, first remove those that "
+        private static final String C_AND_D =
+                "The change would leave too few responsive voters for a quorum. Not responding: member 00000000 "
+                        + "at"
+                        + " host-c:1, member 00000000 at host-d:1. Start enough of them, first remove those that "
                         + "are permanently lost, or force the change.";
 
         @Test

@@ -65,8 +65,11 @@ class TransferPaperTest {
         member.reconfigure(new Change.Demote(A), new Change.Remove(B));
         member.drain();
         transfer(member, B);
-        member.does(
-                ready(2).answer(new Outcome.Refused(1, Reason.IMPOSSIBLE, A, "The transfer target must be a voter other than the leader, but was " + B + ".")));
+        member.does(ready(2).answer(new Outcome.Refused(
+                1,
+                Reason.IMPOSSIBLE,
+                A,
+                "The transfer target must be a voter other than the leader, but was " + B + ".")));
         member.receive(appended(B, A, 2, 3)); // it has more than C, but goes
         transfer(member, null);
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Transferring(1, C));
@@ -164,7 +167,10 @@ class TransferPaperTest {
                         new Outcome.Transferring(1, B),
                         new Outcome.Transferring(1, B),
                         new Outcome.Refused(
-                                1, Reason.TRANSFERRING, A, "A leadership transfer to " + B.brief() + " is already in progress."));
+                                1,
+                                Reason.TRANSFERRING,
+                                A,
+                                "A leadership transfer to " + B.brief() + " is already in progress."));
     }
 
     @Test

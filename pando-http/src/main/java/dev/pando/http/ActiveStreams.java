@@ -22,7 +22,8 @@ final class ActiveStreams {
         if (count.incrementAndGet() > max) {
             count.decrementAndGet();
             throw new ProblemException(
-                    Problem.OVERLOADED, "This member has reached its limit of " + max + " streaming clients; try another member.");
+                    Problem.OVERLOADED,
+                    "This member has reached its limit of " + max + " streaming clients; try another member.");
         }
         all.add(stream);
     }

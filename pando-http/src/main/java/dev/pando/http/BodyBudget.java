@@ -30,7 +30,8 @@ final class BodyBudget {
                 held.addAndGet(bytes - now);
                 throw new ProblemException(
                         Problem.OVERLOADED,
-                        "Other request bodies already use " + others + " bytes of the " + maxBytes + " bytes that this member buffers.");
+                        "Other request bodies already use " + others + " bytes of the " + maxBytes
+                                + " bytes that this member buffers.");
             }
             bytes = now;
         }

@@ -116,7 +116,8 @@ final class Connections {
     synchronized void requestAuthorized(ClientEndPoint client) {
         if (busyCount >= maxBusy) {
             throw new ProblemException(
-                    Problem.OVERLOADED, maxBusy + " requests are already in flight at this member, which is the limit; try another"
+                    Problem.OVERLOADED,
+                    maxBusy + " requests are already in flight at this member, which is the limit; try another"
                             + " member.");
         }
         busyCount++;

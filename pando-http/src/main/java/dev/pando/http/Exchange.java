@@ -177,8 +177,8 @@ final class Exchange {
             ObjectNode object = bytes.length == 0 ? Json.object() : Json.parseObject(bytes);
             object.fieldNames().forEachRemaining(name -> {
                 if (!java.util.List.of(fields).contains(name)) {
-                    throw ProblemException.invalid(
-                            "Unknown field '" + brief(name) + "' in the request body; allowed fields: " + String.join(", ", fields) + ".");
+                    throw ProblemException.invalid("Unknown field '" + brief(name)
+                            + "' in the request body; allowed fields: " + String.join(", ", fields) + ".");
                 }
             });
             return object;

@@ -43,7 +43,11 @@ final class Guard {
      * @param certificates null without TLS
      * @param ownHost the host name in the listen address; empty if there is none
      */
-    Guard(@Nullable String token, @Nullable ReloadingTlsContext certificates, String ownHost, InvalidTokenTracker wrongTokens) {
+    Guard(
+            @Nullable String token,
+            @Nullable ReloadingTlsContext certificates,
+            String ownHost,
+            InvalidTokenTracker wrongTokens) {
         this.tokenDigest = token == null ? null : digest(token);
         this.certificates = certificates;
         this.ownHost = ownHost.toLowerCase(Locale.ROOT);
@@ -121,7 +125,8 @@ final class Guard {
         response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer error=\"invalid_token\"");
         if (wrongTokens.areTooMany(sender)) {
             throw new ProblemException(
-                    Problem.TOO_MANY_REQUESTS, "The token is invalid, and too many invalid tokens have come from " + sender + ".");
+                    Problem.TOO_MANY_REQUESTS,
+                    "The token is invalid, and too many invalid tokens have come from " + sender + ".");
         }
         wrongTokens.add(sender);
         throw new ProblemException(Problem.TOKEN_NEEDED, "The token is invalid.");
@@ -148,8 +153,9 @@ final class Guard {
         if (!TYPES.contains(type)) {
             throw new ProblemException(
                     Problem.UNSUPPORTED_TYPE,
-                    "The Content-Type of a POST must be one of " + String.join(", ", TYPES.stream().sorted().toList()) + ", not '"
-                            + Exchange.brief(type) + "'.");
+                    "The Content-Type of a POST must be one of "
+                            + String.join(", ", TYPES.stream().sorted().toList()) + ", not '" + Exchange.brief(type)
+                            + "'.");
         }
     }
 

@@ -113,7 +113,8 @@ public final class HttpServer implements AutoCloseable {
                 member,
                 threads,
                 scheduler,
-                new ActiveStreams(options.maxFollowers(), options.tuning().keepAlive().toMillis()),
+                new ActiveStreams(
+                        options.maxFollowers(), options.tuning().keepAlive().toMillis()),
                 new BodyBudget(options.tuning().bodyBytes()),
                 new ReadBudget(),
                 options.map(),
@@ -158,8 +159,10 @@ public final class HttpServer implements AutoCloseable {
                 throw new StartException("Serving HTTP on the non-loopback address '" + listen
                         + "' requires a token or TLS. Configure one of them, or listen on :" + address.port() + ".");
             }
-            log.warn("The HTTP server at {} does not use TLS: anyone who can see the traffic can steal the token"
-                    + " and control the cluster.", listen);
+            log.warn(
+                    "The HTTP server at {} does not use TLS: anyone who can see the traffic can steal the token"
+                            + " and control the cluster.",
+                    listen);
         } catch (UnknownHostException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }
@@ -211,7 +214,9 @@ public final class HttpServer implements AutoCloseable {
         } catch (Exception e) {
             stop();
             throw new StartException(
-                    "Cannot start the HTTP server at '" + listen + "': " + e.getMessage() + ". Check whether another process is using the port.", e);
+                    "Cannot start the HTTP server at '" + listen + "': " + e.getMessage()
+                            + ". Check whether another process is using the port.",
+                    e);
         }
     }
 
@@ -240,7 +245,8 @@ public final class HttpServer implements AutoCloseable {
             return;
         }
         isClosed = true;
-        service.followers().endAll(new ProblemException(Problem.CLOSED, "The server is shutting down; try another member."));
+        service.followers()
+                .endAll(new ProblemException(Problem.CLOSED, "The server is shutting down; try another member."));
         stop();
     }
 

@@ -123,7 +123,8 @@ final class LineAppends {
     private ProblemException timeoutError() {
         String limit = "For " + timeoutNanos / 1_000_000_000 + " s ";
         if (pending.isEmpty() && !isOffered) {
-            return new ProblemException(Problem.OVERLOADED, limit + "the member was too overloaded to accept another entry.");
+            return new ProblemException(
+                    Problem.OVERLOADED, limit + "the member was too overloaded to accept another entry.");
         }
         return ProblemException.of(new OutcomeUnknownException(
                 limit + "nothing was committed. The entries already sent may be in the log, or may still be"

@@ -38,8 +38,8 @@ final class LogEndpoints {
     private void append(Exchange exchange) {
         if (service.map().isPresent()) {
             throw new ProblemException(
-                    Problem.NOT_SERVED, "This cluster runs a replicated map, so direct appends to the log are not allowed."
-                            + " Use /map.");
+                    Problem.NOT_SERVED,
+                    "This cluster runs a replicated map, so direct appends to the log are not allowed." + " Use /map.");
         }
         Optional<SessionEndpoints.Numbered> numbered = SessionEndpoints.numbered(exchange, service.member());
         boolean isMany = exchange.contentType().equals(Exchange.LINES);

@@ -45,7 +45,8 @@ final class MapChanges {
                 prefixWatchers.add(watcher);
                 return;
             }
-            keyWatchers.computeIfAbsent(watcher.watched(), key -> new LinkedHashSet<>())
+            keyWatchers
+                    .computeIfAbsent(watcher.watched(), key -> new LinkedHashSet<>())
                     .add(watcher);
             due.putIfAbsent(watcher.watched(), false);
         }
@@ -99,8 +100,8 @@ final class MapChanges {
             due = new LinkedHashMap<>();
         }
         List<CompletableFuture<?>> reads = new ArrayList<>();
-        round.forEach((key, isChange) -> reads.add(
-                map.getAsync(key, Consistency.LOCAL).thenAcceptAsync(value -> notifyWatchers(key, value, isChange), executor)));
+        round.forEach((key, isChange) -> reads.add(map.getAsync(key, Consistency.LOCAL)
+                .thenAcceptAsync(value -> notifyWatchers(key, value, isChange), executor)));
         CompletableFuture<?> unused = CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
                     synchronized (this) {

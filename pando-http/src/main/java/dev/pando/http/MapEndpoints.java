@@ -37,8 +37,8 @@ final class MapEndpoints {
 
     private ServedMap served() {
         return service.map()
-                .orElseThrow(() -> new ProblemException(
-                        Problem.NOT_SERVED, "This cluster was started without a map. Use /log."));
+                .orElseThrow(() ->
+                        new ProblemException(Problem.NOT_SERVED, "This cluster was started without a map. Use /log."));
     }
 
     private ReplicatedMap map() {
@@ -59,7 +59,8 @@ final class MapEndpoints {
             return;
         }
         if (exchange.query("prefix").isPresent()) {
-            throw ProblemException.invalid("'prefix' applies only to watch requests, which need Accept: " + Exchange.EVENTS + ".");
+            throw ProblemException.invalid(
+                    "'prefix' applies only to watch requests, which need Accept: " + Exchange.EVENTS + ".");
         }
         String name = served().name();
         exchange.then(
@@ -176,7 +177,8 @@ final class MapEndpoints {
         Optional<String> noneMatch = exchange.header("If-None-Match");
         if (noneMatch.isPresent()) {
             if (match.isPresent() || !noneMatch.get().equals("*")) {
-                throw ProblemException.invalid("A conditional write takes either 'If-None-Match: *' or 'If-Match' with one version.");
+                throw ProblemException.invalid(
+                        "A conditional write takes either 'If-None-Match: *' or 'If-Match' with one version.");
             }
             return NONE;
         }
@@ -186,8 +188,8 @@ final class MapEndpoints {
     private static long version(String tag) {
         Matcher matcher = VERSION.matcher(tag.strip());
         if (!matcher.matches()) {
-            throw ProblemException.invalid(
-                    "'If-Match' must be one quoted version from an ETag, such as \"4\", not " + Exchange.brief(tag) + ".");
+            throw ProblemException.invalid("'If-Match' must be one quoted version from an ETag, such as \"4\", not "
+                    + Exchange.brief(tag) + ".");
         }
         return Long.parseLong(matcher.group(1));
     }

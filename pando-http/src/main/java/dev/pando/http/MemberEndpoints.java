@@ -101,7 +101,8 @@ final class MemberEndpoints {
         add(changes, body, "demote", Change.Demote::new);
         add(changes, body, "remove", Change.Remove::new);
         if (changes.isEmpty()) {
-            throw ProblemException.invalid("Nothing to change: list at least one member in 'promote', 'demote' or 'remove'.");
+            throw ProblemException.invalid(
+                    "Nothing to change: list at least one member in 'promote', 'demote' or 'remove'.");
         }
         Reconfiguration wanted = Reconfiguration.of(changes.toArray(Change[]::new));
         JsonNode index = body.get("ifRosterIndex");
@@ -147,8 +148,8 @@ final class MemberEndpoints {
         try {
             return MemberId.parse(text);
         } catch (IllegalArgumentException e) {
-            throw ProblemException.invalid(
-                    "'" + Exchange.brief(text) + "' is not a member id. An id has 32 hexadecimal digits; GET /members lists them.");
+            throw ProblemException.invalid("'" + Exchange.brief(text)
+                    + "' is not a member id. An id has 32 hexadecimal digits; GET /members lists them.");
         }
     }
 }

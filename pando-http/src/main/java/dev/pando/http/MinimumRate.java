@@ -41,7 +41,8 @@ final class MinimumRate {
         if (tookNanos > allowedNanos) {
             throw new ProblemException(
                     Problem.TOO_SLOW,
-                    bytes + " bytes of the request body arrived in " + TimeUnit.NANOSECONDS.toSeconds(tookNanos) + " s, which is too slow.");
+                    bytes + " bytes of the request body arrived in " + TimeUnit.NANOSECONDS.toSeconds(tookNanos)
+                            + " s, which is too slow.");
         }
     }
 }

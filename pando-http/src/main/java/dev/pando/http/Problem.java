@@ -15,7 +15,10 @@ enum Problem {
     NOT_FOUND(404, "Not found", "See /openapi.json for the available resources."),
     NO_VALUE(404, "Key not found", "Check the key, or set it with PUT."),
     METHOD_NOT_ALLOWED(405, "Method not allowed", "Use a method listed in the Allow header."),
-    NOT_SERVED(409, "Not enabled on this server", "Check how the members were started: with or without a map, and with or without metrics."),
+    NOT_SERVED(
+            409,
+            "Not enabled on this server",
+            "Check how the members were started: with or without a map, and with or without metrics."),
     NOT_DONE(409, "Operation not performed", "Resolve the cause given in `detail`, then retry."),
     STALE_ROSTER(409, "The membership has changed", "Read /members, then retry if the change is still needed."),
     REJECTED(409, "The state machine rejected the command", "See `detail` for the reason."),
@@ -34,7 +37,9 @@ enum Problem {
     HALTED(503, "This member's state machines have halted", "See `machines` in /status, or try another member."),
     CLOSED(503, "The member has stopped", "Try another member."),
     OUTCOME_UNKNOWN(
-            504, "Outcome unknown", "If the request had an Idempotency-Key, retry with the same key. Otherwise check whether it"
+            504,
+            "Outcome unknown",
+            "If the request had an Idempotency-Key, retry with the same key. Otherwise check whether it"
                     + " took effect before retrying.");
 
     private static final String PATH = "/problems/";

@@ -53,8 +53,8 @@ final class RequestTimeouts {
         long now = System.nanoTime();
         all.forEach(each -> {
             if (now - each.beganNanos >= TimeUnit.MILLISECONDS.toNanos(timeoutMs)) {
-                each.future.completeExceptionally(new OutcomeUnknownException(
-                        "The request timed out after " + timeoutMs / 1_000 + " s. It may have taken effect, or may still do so."));
+                each.future.completeExceptionally(new OutcomeUnknownException("The request timed out after "
+                        + timeoutMs / 1_000 + " s. It may have taken effect, or may still do so."));
             }
         });
     }

@@ -69,7 +69,9 @@ final class Router extends Handler.Abstract.NonBlocking {
     /** Sends an error response, delaying it for a client that is guessing tokens. */
     private void reject(Exchange exchange, ProblemException why) {
         if (why.problem() == Problem.TOO_MANY_REQUESTS) {
-            getServer().getScheduler().schedule(() -> exchange.reject(why), INVALID_TOKEN_DELAY_MS, TimeUnit.MILLISECONDS);
+            getServer()
+                    .getScheduler()
+                    .schedule(() -> exchange.reject(why), INVALID_TOKEN_DELAY_MS, TimeUnit.MILLISECONDS);
         } else {
             exchange.reject(why);
         }
@@ -129,9 +131,10 @@ final class Router extends Handler.Abstract.NonBlocking {
         }
         for (String name : fields.getNames()) {
             if (!route.query().contains(name)) {
-                throw ProblemException.invalid("Unknown query parameter '" + Exchange.brief(name) + "'; allowed parameters: "
-                        + (route.query().isEmpty() ? "none" : String.join(", ", route.query()))
-                        + ".");
+                throw ProblemException.invalid(
+                        "Unknown query parameter '" + Exchange.brief(name) + "'; allowed parameters: "
+                                + (route.query().isEmpty() ? "none" : String.join(", ", route.query()))
+                                + ".");
             }
         }
         return fields;

@@ -48,8 +48,8 @@ final class SessionEndpoints {
             Matcher matcher = KEY.matcher(key.strip());
             if (!matcher.matches()) {
                 throw ProblemException.invalid(
-                        HEADER + " must have the form SESSION/NUMBER, such as 5c1f0a9be3d27c46-9/1, not '" + Exchange.brief(key)
-                                + "'.");
+                        HEADER + " must have the form SESSION/NUMBER, such as 5c1f0a9be3d27c46-9/1, not '"
+                                + Exchange.brief(key) + "'.");
             }
             return new Numbered(member.clientSession(matcher.group(1)), Long.parseLong(matcher.group(2)));
         });

@@ -61,6 +61,7 @@ class MapWatcherTest {
                 });
         Exchange exchange =
                 new Exchange(request, response, Callback.NOOP, Runnable::run, System::nanoTime, "", new Fields());
-        return new StreamingResponse(exchange, response, Callback.NOOP, Format.EVENTS, watcher, new ActiveStreams(1, 1_000));
+        return new StreamingResponse(
+                exchange, response, Callback.NOOP, Format.EVENTS, watcher, new ActiveStreams(1, 1_000));
     }
 }

@@ -96,18 +96,15 @@ public final class PandoMetrics implements MeterBinder {
             gauge("pando.log.applied", "Highest log index delivered to sessions and listeners.", Status::appliedIndex);
             gauge("pando.log.first", "Index of the first entry that is still stored.", s -> storage(s)
                     .firstIndex());
-            bytes("pando.log.size", "Size of the log on disk.", s -> storage(s)
-                    .logBytes());
+            bytes("pando.log.size", "Size of the log on disk.", s -> storage(s).logBytes());
             gauge("pando.snapshot.index", "Last log index that the snapshot covers.", s -> storage(s)
                     .snapshotIndex());
             bytes("pando.snapshot.size", "Size of the snapshot on disk.", s -> storage(s)
                     .snapshotBytes());
             counter("pando.snapshots.taken", "Snapshots that the member has taken.", v -> v.storage()
                     .snapshotsTaken());
-            counter(
-                    "pando.snapshots.received",
-                    "Snapshots received from other members and installed.",
-                    v -> v.storage().snapshotsReceived());
+            counter("pando.snapshots.received", "Snapshots received from other members and installed.", v -> v.storage()
+                    .snapshotsReceived());
             counterOfBytes("pando.scrubbed", "Bytes read by the background scan for corruption.", v -> v.storage()
                     .scrubbedBytes());
             counter("pando.repairs", "Repairs of corrupt data on disk while the member was running.", v -> v.storage()
@@ -133,8 +130,8 @@ public final class PandoMetrics implements MeterBinder {
             gauge("pando.connections", "Open connections to members and clients.", s -> s.vitals()
                     .network()
                     .connections());
-            counterOfBytes(
-                    "pando.sent", "Bytes sent over all connections.", v -> v.network().sentBytes());
+            counterOfBytes("pando.sent", "Bytes sent over all connections.", v -> v.network()
+                    .sentBytes());
             counterOfBytes("pando.received", "Bytes received over all connections.", v -> v.network()
                     .receivedBytes());
             gauge("pando.waiting.appends", "Appends by local callers that are still in flight.", s -> waiting(s)

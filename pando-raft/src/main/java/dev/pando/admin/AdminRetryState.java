@@ -95,7 +95,8 @@ public final class AdminRetryState {
         }
         return last != null && last.code() == Refusal.Code.BUSY
                 ? new NotDoneException(operation.failurePrefix() + " within " + limit + "." + details)
-                : new NoLeaderException(operation.failurePrefix() + ": no leader was reached within " + limit + "." + details);
+                : new NoLeaderException(
+                        operation.failurePrefix() + ": no leader was reached within " + limit + "." + details);
     }
 
     /**
@@ -109,7 +110,7 @@ public final class AdminRetryState {
                 ? new OutcomeUnknownException(
                         operation.failurePrefix() + " as far as is known. " + who
                                 + " stopped before a response arrived."
-                                        + " The operation may have taken effect or still may.",
+                                + " The operation may have taken effect or still may.",
                         why)
                 : new ClosedException(operation.failurePrefix() + ", and will not be. " + who + " is closed.", why);
     }
@@ -117,6 +118,6 @@ public final class AdminRetryState {
     private OutcomeUnknownException unknown(String why) {
         return new OutcomeUnknownException(operation.failurePrefix() + " as far as is known. " + why
                 + " The operation may have taken effect or still may."
-                        + " Check the current members and leader before retrying.");
+                + " Check the current members and leader before retrying.");
     }
 }

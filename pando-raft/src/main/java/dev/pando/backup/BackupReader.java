@@ -174,9 +174,7 @@ public final class BackupReader implements AutoCloseable {
 
     private BackupException truncated(EOFException cause) {
         return new BackupException(
-                name + " is truncated after entry " + lastIndex
-                        + ": it was not written or copied completely.",
-                cause);
+                name + " is truncated after entry " + lastIndex + ": it was not written or copied completely.", cause);
     }
 
     private BackupException corrupt(String how) {

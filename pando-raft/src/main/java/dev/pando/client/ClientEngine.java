@@ -165,7 +165,8 @@ final class ClientEngine implements FailoverConnection.Owner {
      *
      * @param timeoutNanos the timeout, or {@link Long#MAX_VALUE} for none
      */
-    CompletableFuture<byte[]> query(MachineType<?, ?> machine, byte[] query, Consistency consistency, long timeoutNanos) {
+    CompletableFuture<byte[]> query(
+            MachineType<?, ?> machine, byte[] query, Consistency consistency, long timeoutNanos) {
         return call(answer -> {
             queries.ask(machine, query, consistency, timeoutNanos, answer);
             link.need();
@@ -196,7 +197,8 @@ final class ClientEngine implements FailoverConnection.Owner {
                 left.completeExceptionally(new NotDoneException("The client has never been connected."));
                 return;
             }
-            LeaveRequest request = new LeaveRequest(loop, transport, random, addresses, statusRequests, link, peer, left);
+            LeaveRequest request =
+                    new LeaveRequest(loop, transport, random, addresses, statusRequests, link, peer, left);
             leaveRequests.add(request);
             afterwards(left, () -> leaveRequests.remove(request));
             request.begin();

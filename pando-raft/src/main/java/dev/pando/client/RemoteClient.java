@@ -146,9 +146,8 @@ public final class RemoteClient implements PandoClient {
         } catch (ExecutionException e) {
             throw unwrapped(e);
         } catch (TimeoutException e) {
-            String why =
-                    "No response arrived within " + seconds(timeoutNanos) + "." + engine.whyHalted()
-                            + addresses.errors();
+            String why = "No response arrived within " + seconds(timeoutNanos) + "." + engine.whyHalted()
+                    + addresses.errors();
             return giveUp(append, answer, why, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -188,10 +187,9 @@ public final class RemoteClient implements PandoClient {
             return CompletableFuture.failedFuture(
                     isClosed.get()
                             ? closed()
-                            : new OverloadedException(
-                                    "The client has reached its limit of " + MAX_PENDING
-                                            + " pending commands and payloads, or " + MAX_PENDING_BYTES
-                                            + " bytes. Wait for some to complete, then retry."));
+                            : new OverloadedException("The client has reached its limit of " + MAX_PENDING
+                                    + " pending commands and payloads, or " + MAX_PENDING_BYTES
+                                    + " bytes. Wait for some to complete, then retry."));
         }
         CompletableFuture<?> unused = pending.outcome().whenComplete((outcome, failure) -> engine.withdraw(pending));
         engine.submit(pending);

@@ -33,8 +33,8 @@ public final class ThreadlessClient {
     /** @param sessionTtlMs how long the session may be idle before it expires, in replicated time; at least 1 s */
     public ThreadlessClient(
             ClientLoop loop, Transport transport, RandomGenerator random, List<String> via, long sessionTtlMs) {
-        this.engine =
-                new ClientEngine(loop, transport, random, Runnable::run, new KnownAddresses(via), limiter, sessionTtlMs);
+        this.engine = new ClientEngine(
+                loop, transport, random, Runnable::run, new KnownAddresses(via), limiter, sessionTtlMs);
     }
 
     /**

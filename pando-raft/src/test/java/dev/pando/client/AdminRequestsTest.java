@@ -166,7 +166,8 @@ class AdminRequestsTest {
 
         assertThat(world.failure(client.runAdmin(AdminOperation.removal(world.c.id()))))
                 .isInstanceOf(NoLeaderException.class);
-        assertThat(world.failure(client.runAdmin(AdminOperation.transfer(null)))).isInstanceOf(NoLeaderException.class);
+        assertThat(world.failure(client.runAdmin(AdminOperation.transfer(null))))
+                .isInstanceOf(NoLeaderException.class);
     }
 
     @Test

@@ -143,7 +143,8 @@ public final class ReplicatedMap {
 
     /** Asynchronous form of {@link #compareAndSet(String, long, byte[])}. */
     public CompletableFuture<MapUpdate> compareAndSetAsync(String key, long version, byte[] value) {
-        return machine.submitAsync(put(key, value, expected(version), NO_EXPIRY)).thenApply(ReplicatedMap::update);
+        return machine.submitAsync(put(key, value, expected(version), NO_EXPIRY))
+                .thenApply(ReplicatedMap::update);
     }
 
     /** Asynchronous form of {@link #compareAndSet(String, long, byte[], long)}. */

@@ -326,8 +326,8 @@ final class Run implements Cluster.Host {
             world.time().runNext();
             check();
             if (++tasks > MAX_TASKS_PER_SLICE) {
-                throw new Violation("Liveness",
-                        "livelock: tasks keep scheduling further tasks, so virtual time does not advance");
+                throw new Violation(
+                        "Liveness", "livelock: tasks keep scheduling further tasks, so virtual time does not advance");
             }
         }
         world.time().runFor(end - world.nowNanos());
@@ -405,8 +405,9 @@ final class Run implements Cluster.Host {
             int most = TERMS_AT_LEAST + faults * 3 / 2;
             if (lastTerm > most) {
                 throw new Violation(
-                        "StableLeadership", "too many elections: after " + faults + " faults the term is "
-                                + lastTerm + ", above the limit of " + most);
+                        "StableLeadership",
+                        "too many elections: after " + faults + " faults the term is " + lastTerm
+                                + ", above the limit of " + most);
             }
         }
 

@@ -35,9 +35,8 @@ public record SimulationOptions(
 
     public SimulationOptions {
         if (minMembers < 1 || maxMembers > 9 || minMembers > maxMembers) {
-            throw new IllegalArgumentException(
-                    "The cluster size must be a range within 1 to 9 members, but was " + minMembers + " to "
-                            + maxMembers + ".");
+            throw new IllegalArgumentException("The cluster size must be a range within 1 to 9 members, but was "
+                    + minMembers + " to " + maxMembers + ".");
         }
         if (faultTime.isNegative() || faultTime.compareTo(Duration.ofHours(24)) > 0) {
             throw new IllegalArgumentException("The fault time must be 0 to 24 hours, but was " + faultTime + ".");

@@ -23,7 +23,8 @@ public record Address(String host, int port) {
                 || (host.length() <= MAX_HOST_LENGTH
                         && (NAME.matcher(host).matches() || IPV6.matcher(host).matches()));
         if (!isHost) {
-            throw new IllegalArgumentException("'" + brief(host) + "' is not a valid host: give a name or an IP address.");
+            throw new IllegalArgumentException(
+                    "'" + brief(host) + "' is not a valid host: give a name or an IP address.");
         }
         if (port < 0 || port > MAX_PORT) {
             throw new IllegalArgumentException("A port must be 0 to 65535, not " + port + ".");
@@ -87,8 +88,8 @@ public record Address(String host, int port) {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
-            UnknownHostException clear = new UnknownHostException(
-                    "The host '" + host + "' does not resolve to an address: check its spelling and your DNS settings.");
+            UnknownHostException clear = new UnknownHostException("The host '" + host
+                    + "' does not resolve to an address: check its spelling and your DNS settings.");
             clear.initCause(e);
             throw clear;
         }

@@ -35,7 +35,9 @@ public record TlsOptions(
     /** @throws IllegalArgumentException if a value is invalid */
     public TlsOptions {
         if (!memberMark.startsWith("URI:") && !memberMark.startsWith("DNS:")) {
-            throw new IllegalArgumentException("The member mark must be a subject alternative name of the form URI:… or DNS:…, not '" + memberMark + "'.");
+            throw new IllegalArgumentException(
+                    "The member mark must be a subject alternative name of the form URI:… or DNS:…, not '" + memberMark
+                            + "'.");
         }
         if (expectedName != null) {
             expectedName = new Address(expectedName, 0).host();

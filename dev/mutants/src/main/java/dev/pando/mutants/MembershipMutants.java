@@ -172,7 +172,10 @@ final class MembershipMutants {
                                 return; // another leader overwrote the entry; leaderChanged() rejects the request
                             }
                             """, ""),
-                    RAFT.edit("runtime/membership/ConfigChangeQueue", "List<PendingChange> lost = List.copyOf(waiting);", """
+                    RAFT.edit(
+                            "runtime/membership/ConfigChangeQueue",
+                            "List<PendingChange> lost = List.copyOf(waiting);",
+                            """
                             if (appendedIndex != 0) {
                                 return;
                             }

@@ -117,7 +117,10 @@ final class StorageMutants {
             Mutant.of(
                     "s21-commit-index-ahead-of-the-log",
                     "What is stored as committed may go beyond what is stored.",
-                    CORE.edit("RaftLog", "long hint = Math.min(commitIndex, requestedIndex);", "long hint = commitIndex;"),
+                    CORE.edit(
+                            "RaftLog",
+                            "long hint = Math.min(commitIndex, requestedIndex);",
+                            "long hint = commitIndex;"),
                     STORAGE.edit(
                             "wal/write/FrameWriter",
                             "Math.min(context.commitIndex(), after.index()),",
@@ -167,7 +170,8 @@ final class StorageMutants {
                     "s25-corrupt-record-is-taken-for-a-torn-tail",
                     "Whatever can't be read ends the log, also in the middle of what was durable.",
                     STORAGE.edit("wal/recovery/TailScan", "if (end < durableUpTo) {", "if (false) {"),
-                    STORAGE.edit("wal/recovery/TailScan", "if (evidence != null) {", "if (evidence != null && false) {")),
+                    STORAGE.edit(
+                            "wal/recovery/TailScan", "if (evidence != null) {", "if (evidence != null && false) {")),
             Mutant.of(
                     "s25-checksum-of-a-record-is-not-compared",
                     "An entry is read whatever has become of its bytes.",

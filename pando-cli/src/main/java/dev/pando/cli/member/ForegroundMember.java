@@ -2,12 +2,12 @@ package dev.pando.cli.member;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Member;
-import dev.pando.cli.support.OwnUsage;
 import dev.pando.cli.options.MemberOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.OwnUsage;
 import dev.pando.cli.support.ShutdownHook;
 import dev.pando.http.HttpServer;
 import java.io.IOException;

@@ -162,9 +162,7 @@ public abstract class MemberCommand implements Callable<Integer> {
         @Mixin
         private JoinOptions join = new JoinOptions();
 
-        @Parameters(
-                paramLabel = MemberSelector.LABEL,
-                description = "The lost member: " + MemberSelector.DESCRIPTION)
+        @Parameters(paramLabel = MemberSelector.LABEL, description = "The lost member: " + MemberSelector.DESCRIPTION)
         private String name = "";
 
         public Replace(CliContext environment) {

@@ -45,7 +45,10 @@ public final class DumpCommand implements Callable<Integer> {
     @Mixin
     private OfflineOptions offline = new OfflineOptions();
 
-    @Option(names = "--from", paramLabel = "N", description = "The first index to print. Default: the start of the log.")
+    @Option(
+            names = "--from",
+            paramLabel = "N",
+            description = "The first index to print. Default: the start of the log.")
     private long from = 1;
 
     @Option(names = "--to", paramLabel = "N", description = "The last index to print. Default: the end of the log.")
@@ -59,7 +62,8 @@ public final class DumpCommand implements Callable<Integer> {
     public Integer call() {
         if (from < 1 || to < from) {
             throw new CommandLine.ParameterException(
-                    spec.commandLine(), "--from must be at least 1, and --to at least --from; got " + from + " to " + to);
+                    spec.commandLine(),
+                    "--from must be at least 1, and --to at least --from; got " + from + " to " + to);
         }
         Printer printer = new Printer();
         try (OfflineDirectory directory = offline.open()) {

@@ -78,22 +78,23 @@ public final class RecoverCommand implements Callable<Integer> {
                         recovery.commitIndex() < last
                                 ? "entries up to " + recovery.commitIndex()
                                         + " are known to be committed; later entries may be uncommitted,"
-                                                + " but the new cluster includes them"
+                                        + " but the new cluster includes them"
                                 : "all of these entries are known to be committed");
         environment
                 .out()
                 .println("any entries that the lost members committed after " + last
                         + " are lost: recover from the member with the highest last term, then the"
-                                + " highest last index");
+                        + " highest last index");
         if (done == null) {
             environment.out().println("nothing was changed; add --yes to create a new cluster from this data");
         } else {
             environment.out().println("the old data was saved in " + done.aside());
             environment
                     .out()
-                    .println("this is now the only member of the new cluster " + done.cluster() + ": run `pando resume --data "
+                    .println("this is now the only member of the new cluster " + done.cluster()
+                            + ": run `pando resume --data "
                             + data + " --listen [HOST]:PORT` to start it, then join other members with empty"
-                                    + " data directories");
+                            + " data directories");
         }
     }
 }

@@ -78,8 +78,8 @@ public final class RepairCommand implements Callable<Integer> {
         if (!repair.isNeeded()) {
             out.println("no repair is needed");
         }
-        out.println("the log ends at entry " + repair.lastIndex() + ", with entries up to "
-                + repair.commitIndex() + " known to be committed");
+        out.println("the log ends at entry " + repair.lastIndex() + ", with entries up to " + repair.commitIndex()
+                + " known to be committed");
         if (repair.copy() != null) {
             out.println("the original directory was copied to " + repair.copy());
         }

@@ -14,8 +14,7 @@ public final class ClientOptions {
             required = true,
             split = ",",
             paramLabel = "HOST:PORT",
-            description =
-                    "Comma-separated member addresses. One is enough; the others are used for failover.")
+            description = "Comma-separated member addresses. One is enough; the others are used for failover.")
     private List<String> via = List.of();
 
     @Option(

@@ -31,9 +31,8 @@ public final class HttpServerOptions {
     @Option(
             names = "--http-token-file",
             paramLabel = "FILE",
-            description =
-                    "File whose first line is the bearer token for HTTP clients (16 characters or"
-                            + " more). With TLS, a client certificate is also accepted.")
+            description = "File whose first line is the bearer token for HTTP clients (16 characters or"
+                    + " more). With TLS, a client certificate is also accepted.")
     private @Nullable Path tokenFile;
 
     /**

@@ -23,9 +23,8 @@ public final class MemberOptions {
             names = "--listen",
             required = true,
             paramLabel = "[HOST]:PORT",
-            description =
-                    "The address to listen on. HOST defaults to loopback, or to all interfaces with"
-                            + " --tls-cert or --insecure. Port 0 picks a free port.")
+            description = "The address to listen on. HOST defaults to loopback, or to all interfaces with"
+                    + " --tls-cert or --insecure. Port 0 picks a free port.")
     private String listen = "";
 
     @Option(
@@ -44,8 +43,7 @@ public final class MemberOptions {
     @Option(
             names = "--insecure",
             description =
-                    "Allow non-loopback addresses without TLS. Anyone who can reach the port has full"
-                            + " access.")
+                    "Allow non-loopback addresses without TLS. Anyone who can reach the port has full" + " access.")
     private boolean insecure;
 
     @Mixin
@@ -61,10 +59,9 @@ public final class MemberOptions {
     @Option(
             names = "--max-protocol-level",
             paramLabel = "N",
-            description =
-                    "Cap the cluster's protocol level at N so that members can be downgraded. Setting"
-                            + " it on one member before the last is upgraded is enough. Default: the level rises"
-                            + " once all members support the next.")
+            description = "Cap the cluster's protocol level at N so that members can be downgraded. Setting"
+                    + " it on one member before the last is upgraded is enough. Default: the level rises"
+                    + " once all members support the next.")
     private @Nullable Integer maxProtocolLevel;
 
     @Option(
@@ -77,45 +74,40 @@ public final class MemberOptions {
     @Option(
             names = "--map",
             paramLabel = "NAME",
-            description =
-                    "Run a replicated map with this name on the log. Must be the same on all members"
-                            + " from their first start. Rules out `pando append`.")
+            description = "Run a replicated map with this name on the log. Must be the same on all members"
+                    + " from their first start. Rules out `pando append`.")
     private @Nullable String map;
 
     @Option(
             names = "--compact-after",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description =
-                    "Snapshot the map and compact the log once the log has grown by at least this size"
-                            + " and at least the snapshot's size. Default: 64MiB.")
+            description = "Snapshot the map and compact the log once the log has grown by at least this size"
+                    + " and at least the snapshot's size. Default: 64MiB.")
     private @Nullable Integer compactAfter;
 
     @Option(
             names = "--segment",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description =
-                    "Log segment size, 8KiB to 1GiB. The log can exceed --compact-after by this much."
-                            + " Default: 32MiB.")
+            description = "Log segment size, 8KiB to 1GiB. The log can exceed --compact-after by this much."
+                    + " Default: 32MiB.")
     private @Nullable Integer segment;
 
     @Option(
             names = "--snapshot-rate",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description =
-                    "Total bytes per second for sending snapshots to other members, at least 256KiB."
-                            + " Default: no limit.")
+            description = "Total bytes per second for sending snapshots to other members, at least 256KiB."
+                    + " Default: no limit.")
     private @Nullable Integer snapshotRate;
 
     @Option(
             names = "--scrub-rate",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description =
-                    "Bytes per second for the background scan that finds and repairs corruption; 0"
-                            + " disables it. Default: 1MiB.")
+            description = "Bytes per second for the background scan that finds and repairs corruption; 0"
+                    + " disables it. Default: 1MiB.")
     private @Nullable Integer scrubRate;
 
     @Option(names = "--json", description = "Print the startup and shutdown lines as JSON objects.")
@@ -124,9 +116,8 @@ public final class MemberOptions {
     @Option(
             names = "--exit-with-stdin",
             hidden = true,
-            description =
-                    "Shut down when standard input closes, so that the member exits with its parent."
-                            + " Each input line prints the process's resource usage.")
+            description = "Shut down when standard input closes, so that the member exits with its parent."
+                    + " Each input line prints the process's resource usage.")
     private boolean exitWithStdin;
 
     @Mixin

@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record MemberSelector(MemberId id, @Nullable String address) {
     public static final String LABEL = "ID";
 
-    public static final String DESCRIPTION =
-            "its id, a unique id prefix of 4 or more digits, or its address.";
+    public static final String DESCRIPTION = "its id, a unique id prefix of 4 or more digits, or its address.";
 
     private static final Pattern DIGITS = Pattern.compile("[0-9a-f]{4,32}");
     private static final int ALL_DIGITS = 32;
@@ -60,7 +59,8 @@ public record MemberSelector(MemberId id, @Nullable String address) {
         if (!DIGITS.matcher(digits).matches()) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "'" + name + "' does not identify a member; give " + DESCRIPTION + " `pando members` lists the members.");
+                    "'" + name + "' does not identify a member; give " + DESCRIPTION
+                            + " `pando members` lists the members.");
         }
         return member -> member.id().toString().startsWith(digits);
     }

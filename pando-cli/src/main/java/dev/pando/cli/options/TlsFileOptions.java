@@ -31,8 +31,7 @@ public final class TlsFileOptions {
     @Option(
             names = "--tls-ca",
             paramLabel = "FILE",
-            description =
-                    "Trusted CA certificates, as PEM. All three files are reloaded when they change.")
+            description = "Trusted CA certificates, as PEM. All three files are reloaded when they change.")
     private @Nullable Path authorities;
 
     @Option(

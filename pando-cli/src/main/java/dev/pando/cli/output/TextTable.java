@@ -15,7 +15,8 @@ public final class TextTable {
     /** @param cells one for each column of the header */
     public void row(List<String> cells) {
         if (cells.size() != rows.get(0).size()) {
-            throw new IllegalArgumentException("Expected " + rows.get(0).size() + " cells in the row, but got " + cells.size() + ".");
+            throw new IllegalArgumentException(
+                    "Expected " + rows.get(0).size() + " cells in the row, but got " + cells.size() + ".");
         }
         rows.add(List.copyOf(cells));
     }

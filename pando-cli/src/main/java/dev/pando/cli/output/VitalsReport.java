@@ -57,8 +57,8 @@ final class VitalsReport {
         if (latency.maxMicros() <= 0) {
             return "no recent samples";
         }
-        return "p50 " + millis(latency.p50Micros()) + ", p99 " + millis(latency.p99Micros())
-                + ", max " + millis(latency.maxMicros());
+        return "p50 " + millis(latency.p50Micros()) + ", p99 " + millis(latency.p99Micros()) + ", max "
+                + millis(latency.maxMicros());
     }
 
     /** Adds the most recent events at the end of the report, truncating long lines. */

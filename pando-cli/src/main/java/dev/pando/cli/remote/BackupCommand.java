@@ -52,8 +52,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (Files.exists(file)) {
-            throw new CommandException(
-                    file + " already exists: choose another name, or move that file.");
+            throw new CommandException(file + " already exists: choose another name, or move that file.");
         }
         try (PandoClient connected = client.connect(environment.library())) {
             print(write(connected));
@@ -115,10 +114,10 @@ public final class BackupCommand implements Callable<Integer> {
         } else {
             environment
                     .out()
-                    .println(
-                            "entries 1 to " + backup.lastIndex() + " of cluster " + backup.cluster() + " were written to " + file
-                                    + " (" + backup.bytes() + " bytes); `pando start --restore " + file
-                                    + "` creates a new cluster from this backup");
+                    .println("entries 1 to " + backup.lastIndex() + " of cluster " + backup.cluster()
+                            + " were written to " + file
+                            + " (" + backup.bytes() + " bytes); `pando start --restore " + file
+                            + "` creates a new cluster from this backup");
         }
     }
 }

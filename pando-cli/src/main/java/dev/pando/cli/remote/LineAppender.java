@@ -51,7 +51,8 @@ final class LineAppender {
             collectResults(true);
             throw new CommandException(
                     ExitCode.FAILED,
-                    e.getMessage() + ", " + upTo(e.lineNumber() - 1) + "; split the line, then append again starting from that line",
+                    e.getMessage() + ", " + upTo(e.lineNumber() - 1)
+                            + "; split the line, then append again starting from that line",
                     e);
         }
         collectResults(true);

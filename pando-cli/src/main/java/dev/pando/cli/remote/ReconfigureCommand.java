@@ -61,15 +61,13 @@ public final class ReconfigureCommand implements Callable<Integer> {
     @Option(
             names = "--if-roster",
             paramLabel = "INDEX",
-            description =
-                    "Apply only if the rosterIndex shown by `pando members --json` is still INDEX.")
+            description = "Apply only if the rosterIndex shown by `pando members --json` is still INDEX.")
     private long ifRoster;
 
     @Option(
             names = "--force",
-            description =
-                    "Apply even if the responding members would not form a quorum. Nothing commits"
-                            + " until the others return, so use it only if they will.")
+            description = "Apply even if the responding members would not form a quorum. Nothing commits"
+                    + " until the others return, so use it only if they will.")
     private boolean isForced;
 
     @Option(names = "--json", description = "Print one JSON object.")
@@ -86,8 +84,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
         }
         if (promote.isEmpty() && demote.isEmpty() && remove.isEmpty()) {
             throw new CommandException(
-                    ExitCode.USAGE,
-                    "nothing to change: give --promote, --demote or --remove with at least one member");
+                    ExitCode.USAGE, "nothing to change: give --promote, --demote or --remove with at least one member");
         }
         List<MemberSelector> promoted;
         List<MemberSelector> demoted;
@@ -102,7 +99,8 @@ public final class ReconfigureCommand implements Callable<Integer> {
             add(changes, promoted, Change.Promote::new);
             add(changes, demoted, Change.Demote::new);
             add(changes, removed, Change.Remove::new);
-            RetryAdvice.runWithAdvice(client, () -> connected.reconfigure(new Reconfiguration(ifRoster, changes, isForced)));
+            RetryAdvice.runWithAdvice(
+                    client, () -> connected.reconfigure(new Reconfiguration(ifRoster, changes, isForced)));
             afterwards = json ? connected.members() : null;
         }
         if (afterwards != null) {

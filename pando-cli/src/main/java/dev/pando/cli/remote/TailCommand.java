@@ -58,8 +58,7 @@ public final class TailCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (from < 1) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(), "--from must be at least 1, not " + from);
+            throw new CommandLine.ParameterException(spec.commandLine(), "--from must be at least 1, not " + from);
         }
         PrintStream out = environment.out();
         EntryPrinter printer = json ? EntryPrinter.json(out) : EntryPrinter.plain(out);

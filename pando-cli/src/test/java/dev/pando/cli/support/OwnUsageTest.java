@@ -1,6 +1,5 @@
 package dev.pando.cli.support;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;

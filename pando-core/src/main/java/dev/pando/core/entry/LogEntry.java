@@ -137,7 +137,8 @@ public final class LogEntry {
     /** Like {@link #decode}, but returns only the record's length. */
     static int verify(long group, byte[] bytes, int offset, int limit) throws InvalidEntryException {
         if (limit - offset < HEADER_BYTES) {
-            throw new InvalidEntryException("The record's header is truncated: it has only " + (limit - offset) + " bytes.");
+            throw new InvalidEntryException(
+                    "The record's header is truncated: it has only " + (limit - offset) + " bytes.");
         }
         int length = lengthAt(bytes, offset);
         if (length < HEADER_BYTES || length > HEADER_BYTES + MAX_PAYLOAD_BYTES) {
@@ -150,20 +151,20 @@ public final class LogEntry {
         int stored = crcAt(bytes, offset);
         int computed = crc(group, bytes, offset, length);
         if (stored != computed) {
-            throw new InvalidEntryException("The record's stored checksum is %08x, but its content gives %08x: it is corrupt or belongs to"
-                            .formatted(stored, computed)
-                    + " another group.");
+            throw new InvalidEntryException(
+                    "The record's stored checksum is %08x, but its content gives %08x: it is corrupt or belongs to"
+                                    .formatted(stored, computed)
+                            + " another group.");
         }
         if (longAt(bytes, offset + INDEX) < 1 || longAt(bytes, offset + TERM) < 1) {
             throw new InvalidEntryException("The record's index or term is less than 1.");
         }
         if (bytes[offset + FLAGS] != 0) {
-            throw new UnknownEntryException(
-                    "The record has unknown flags: a newer version of Pando wrote it.");
+            throw new UnknownEntryException("The record has unknown flags: a newer version of Pando wrote it.");
         }
         if (!EntryKind.isKnown(bytes[offset + KIND])) {
-            throw new UnknownEntryException("The record has the unknown kind " + bytes[offset + KIND]
-                    + ": a newer version of Pando wrote it.");
+            throw new UnknownEntryException(
+                    "The record has the unknown kind " + bytes[offset + KIND] + ": a newer version of Pando wrote it.");
         }
         return length;
     }

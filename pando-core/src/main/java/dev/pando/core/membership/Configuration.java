@@ -206,7 +206,7 @@ public record Configuration(
             if (format < WITHOUT_REPLICAS || format > WITH_LEVEL) {
                 throw new IllegalArgumentException("The configuration has format " + format + " and protocol level "
                         + level + ", but this version supports only formats 1 to 3. It was written by a newer "
-                                + "version.");
+                        + "version.");
             }
             Configuration configuration = new Configuration(
                     decodeServers(in),
@@ -219,8 +219,7 @@ public record Configuration(
             }
             if (!Arrays.equals(configuration.encode(), encoded)) {
                 throw new IllegalArgumentException(
-                        "The configuration is not in canonical form; for example, its servers are not "
-                                + "sorted.");
+                        "The configuration is not in canonical form; for example, its servers are not " + "sorted.");
             }
             return configuration;
         } catch (BufferUnderflowException e) {
@@ -231,7 +230,8 @@ public record Configuration(
     private static List<Server> decodeServers(ByteBuffer in) {
         int count = Short.toUnsignedInt(in.getShort());
         if (count > MAX_SERVERS) {
-            throw new IllegalArgumentException("The configuration lists " + count + " servers, which is above the limit.");
+            throw new IllegalArgumentException(
+                    "The configuration lists " + count + " servers, which is above the limit.");
         }
         List<Server> servers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -19,7 +19,8 @@ public record Reconfiguration(long basedOn, List<Change> changes, boolean isForc
     public Reconfiguration {
         changes = List.copyOf(changes);
         if (basedOn < 0) {
-            throw new IllegalArgumentException("A configuration index must be 1 or more (or 0 for any), not " + basedOn + ".");
+            throw new IllegalArgumentException(
+                    "A configuration index must be 1 or more (or 0 for any), not " + basedOn + ".");
         }
         if (changes.size() > MAX_CHANGES) {
             throw new IllegalArgumentException(

@@ -112,9 +112,8 @@ class ConfigurationTest {
         newer[0] = 4;
         assertThatThrownBy(() -> Configuration.decode(newer))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage(
-                        "The configuration has format 4 and protocol level 7, but this version supports "
-                                + "only formats 1 to 3. It was written by a newer version.");
+                .hasMessage("The configuration has format 4 and protocol level 7, but this version supports "
+                        + "only formats 1 to 3. It was written by a newer version.");
     }
 
     @Test

@@ -40,9 +40,8 @@ public class ClientAppend {
     }
 
     public static EntryTooLargeException tooLarge(int size, int bound) {
-        return new EntryTooLargeException(
-                "A payload of " + size + " bytes exceeds the cluster's maximum entry size of " + bound
-                        + " bytes. Split the payload, or raise the limit on all members.");
+        return new EntryTooLargeException("A payload of " + size + " bytes exceeds the cluster's maximum entry size of "
+                + bound + " bytes. Split the payload, or raise the limit on all members.");
     }
 
     public final byte[] payload() {

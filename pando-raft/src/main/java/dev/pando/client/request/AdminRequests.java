@@ -40,7 +40,8 @@ public final class AdminRequests {
      * @param state the operation and its retry state
      * @param done completed on the loop, so dependent actions must not block
      */
-    private record PendingOperation(AdminRetryState state, CompletableFuture<@Nullable Void> done, ClientLoop.Timer limit) {}
+    private record PendingOperation(
+            AdminRetryState state, CompletableFuture<@Nullable Void> done, ClientLoop.Timer limit) {}
 
     public AdminRequests(ClientLoop loop, FailoverConnection link, LongSupplier requestIds, KnownAddresses addresses) {
         this.loop = loop;
@@ -56,7 +57,10 @@ public final class AdminRequests {
     /** @param done completed on the loop, so dependent actions must not block */
     public void submit(AdminOperation operation, CompletableFuture<@Nullable Void> done) {
         long id = requestIds.getAsLong();
-        open.put(id, new PendingOperation(new AdminRetryState(operation), done, loop.schedule(LIMIT_NANOS, () -> onTimeout(id))));
+        open.put(
+                id,
+                new PendingOperation(
+                        new AdminRetryState(operation), done, loop.schedule(LIMIT_NANOS, () -> onTimeout(id))));
         send(id);
     }
 
@@ -102,7 +106,8 @@ public final class AdminRequests {
     }
 
     public void close(@Nullable Throwable cause) {
-        new LinkedHashMap<>(open).forEach((id, pending) -> end(id, pending.state().closed("The client", cause)));
+        new LinkedHashMap<>(open)
+                .forEach((id, pending) -> end(id, pending.state().closed("The client", cause)));
     }
 
     private void send(long id) {

@@ -146,9 +146,8 @@ public final class MachineQueries {
         switch (refusal.code()) {
             case INVALID -> {
                 over(refused.requestId());
-                query.answer.completeExceptionally(
-                        new NotDoneException(
-                                "The member rejected the read of state " + query.machine + ": " + refusal.detail()));
+                query.answer.completeExceptionally(new NotDoneException(
+                        "The member rejected the read of state " + query.machine + ": " + refusal.detail()));
             }
             case CLOSED -> link.failOver(refusal.detail());
             case HALTED -> {

@@ -123,7 +123,7 @@ public final class StatusRequests {
         }
         switch (refusal.code()) {
             case INVALID ->
-                    end(id, () -> new NoLeaderException("The member rejected the request: " + refusal.detail()));
+                end(id, () -> new NoLeaderException("The member rejected the request: " + refusal.detail()));
             case CLOSED -> link.failOver(refusal.detail());
             default -> loop.schedule(RETRY_DELAY_NANOS, () -> send(id));
         }

@@ -166,7 +166,9 @@ public final class AppendRouter {
         MemberId owner = open.owner();
         if (owner != null && !owner.equals(sender)) {
             back.accept(new Packet.Refusal(
-                    Packet.Refusal.Code.INVALID, null, "A member may open sessions only for itself and for its clients."));
+                    Packet.Refusal.Code.INVALID,
+                    null,
+                    "A member may open sessions only for itself and for its clients."));
             return;
         }
         proposeSession(open.session(), owner, open.ttlMs(), back);
@@ -312,7 +314,10 @@ public final class AppendRouter {
             refuseUnknownSession(append, back);
         } else if (!Objects.equals(session.owner(), sender)) {
             back.accept(refusal(
-                    append, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, "The session belongs to another member or client."), 0));
+                    append,
+                    new Packet.Refusal(
+                            Packet.Refusal.Code.INVALID, null, "The session belongs to another member or client."),
+                    0));
         } else if (isRenewal(append)) {
             renew(append, session, back);
         } else {
@@ -353,8 +358,7 @@ public final class AppendRouter {
     private void refuseUnknownSession(Packet.Append append, Consumer<Packet.AppendRefused> back) {
         node.ask(id -> new Event.Read(id), outcome -> {
             if (outcome instanceof Outcome.ReadIndex) {
-                String detail =
-                        "The session is not open: it expired or was evicted (limit: 4,096 client sessions).";
+                String detail = "The session is not open: it expired or was evicted (limit: 4,096 client sessions).";
                 back.accept(refusal(append, new Packet.Refusal(Packet.Refusal.Code.NO_SESSION, null, detail), 0));
             } else {
                 back.accept(refusal(append, busy("This member could not confirm that it is the leader; retry."), 0));
@@ -398,8 +402,8 @@ public final class AppendRouter {
                         new Packet.Refusal(
                                 Packet.Refusal.Code.INVALID,
                                 null,
-                                "A payload has " + payload.length + " bytes; this cluster's limit is " + node.maxEntryBytes()
-                                        + "."),
+                                "A payload has " + payload.length + " bytes; this cluster's limit is "
+                                        + node.maxEntryBytes() + "."),
                         next));
                 return;
             }

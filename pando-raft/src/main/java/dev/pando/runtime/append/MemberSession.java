@@ -251,13 +251,15 @@ public final class MemberSession {
     /** Handles a rejection by the leader, or by a member on the way to it. */
     void refused(Packet.Refusal refusal) {
         boolean isPermanent = refusal.code() == Packet.Refusal.Code.NO_SESSION
-                || refusal.code() == Packet.Refusal.Code.INVALID; // later appends would wait for the rejected one forever
+                || refusal.code()
+                        == Packet.Refusal.Code.INVALID; // later appends would wait for the rejected one forever
         if (isPermanent && open) {
             loseSession(refusal.detail());
         }
         // Back off once per burst of rejections, and longer each time that nothing was applied in between.
         if (ticksUntilRetry == 0) {
-            backoffTicks = refusal.code() == Packet.Refusal.Code.BUSY ? Math.min(MAX_BACKOFF_TICKS, 2 * backoffTicks) : 1;
+            backoffTicks =
+                    refusal.code() == Packet.Refusal.Code.BUSY ? Math.min(MAX_BACKOFF_TICKS, 2 * backoffTicks) : 1;
             ticksUntilRetry = backoffTicks;
         }
     }

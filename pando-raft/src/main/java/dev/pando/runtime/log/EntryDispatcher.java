@@ -223,8 +223,9 @@ public final class EntryDispatcher {
         SnapshotStore.Snapshot snapshot = store.snapshots().current();
         long covered = snapshot == null ? store.baseIndex() : snapshot.point().index();
         return new CompactedException(
-                "Entry " + index + " was compacted: the log begins after " + store.baseIndex() + ", and a snapshot up to "
-                        + covered + " replaces the earlier entries. Start from the snapshot with listenFromSnapshot().",
+                "Entry " + index + " was compacted: the log begins after " + store.baseIndex()
+                        + ", and a snapshot up to " + covered
+                        + " replaces the earlier entries. Start from the snapshot with listenFromSnapshot().",
                 covered);
     }
 

@@ -67,7 +67,8 @@ public final class AddressUpdater {
                 refusal.code() == Packet.Refusal.Code.NO_LEADER || refusal.code() == Packet.Refusal.Code.NOT_LEADER;
         if (!isWait && !refusal.detail().equals(lastRejection)) {
             lastRejection = refusal.detail();
-            node.log().warn("The cluster has not yet accepted the new address {}: {}", node.advertised(), lastRejection);
+            node.log()
+                    .warn("The cluster has not yet accepted the new address {}: {}", node.advertised(), lastRejection);
         }
         return !isWait;
     }

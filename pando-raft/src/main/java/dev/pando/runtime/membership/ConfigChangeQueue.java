@@ -278,7 +278,8 @@ public final class ConfigChangeQueue {
         if (node.configuration().contains(replaced) || node.core().wasRemoved(replaced)) {
             return null;
         }
-        boolean isBeingRemoved = node.core().committedConfiguration().configuration().contains(replaced);
+        boolean isBeingRemoved =
+                node.core().committedConfiguration().configuration().contains(replaced);
         return isBeingRemoved
                 ? new Packet.Refusal(
                         Packet.Refusal.Code.BUSY,

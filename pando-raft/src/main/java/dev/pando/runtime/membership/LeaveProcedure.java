@@ -83,10 +83,8 @@ final class LeaveProcedure {
         }
         drained = true;
         if (node.configuration().voters().size() == 1 && node.configuration().isLastingVoter(node.self())) {
-            fail(
-                    new NotDoneException(
-                            "The last voter cannot leave its cluster, because the log would be lost."
-                                    + " Stop it instead."));
+            fail(new NotDoneException(
+                    "The last voter cannot leave its cluster, because the log would be lost." + " Stop it instead."));
             return;
         }
         if (node.leads() && transferTicksLeft > 0) {

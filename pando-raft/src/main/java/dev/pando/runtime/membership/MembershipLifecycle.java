@@ -220,9 +220,8 @@ public final class MembershipLifecycle {
             return;
         }
         parts.identity().removed();
-        node.stop(
-                new RemovedException("Member " + self() + " was removed from its cluster, and its data cannot be used"
-                        + " again. Join as a new member with an empty data directory."));
+        node.stop(new RemovedException("Member " + self() + " was removed from its cluster, and its data cannot be used"
+                + " again. Join as a new member with an empty data directory."));
     }
 
     /**

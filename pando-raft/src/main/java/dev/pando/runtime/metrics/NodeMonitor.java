@@ -130,8 +130,7 @@ public final class NodeMonitor {
         note(
                 MemberEvent.Kind.SNAPSHOT_TAKEN,
                 null,
-                "Took a snapshot up to entry " + snapshot.point().index() + ": " + snapshot.fileBytes()
-                        + " bytes.");
+                "Took a snapshot up to entry " + snapshot.point().index() + ": " + snapshot.fileBytes() + " bytes.");
     }
 
     public void receivedSnapshot(MemberId from, SnapshotPoint point) {

@@ -49,7 +49,8 @@ public final class AddressProbe implements ConnectionHandler {
         this.ownIncarnation = ownIncarnation;
         this.then = then;
         this.timeout = loop.schedule(
-                timeoutNanos, () -> end(new Answer(null, false, false, "No process at that address responded in time.")));
+                timeoutNanos,
+                () -> end(new Answer(null, false, false, "No process at that address responded in time.")));
         Hello hello = new Hello(ProtocolLevel.LOWEST, Hello.LEVEL, cluster, null, member, 0, 0, ownIncarnation);
         this.connection = transport.connect(address, hello, PeerConnections.on(loop, this));
     }

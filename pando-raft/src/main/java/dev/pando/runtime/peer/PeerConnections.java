@@ -239,8 +239,8 @@ public final class PeerConnections {
     public String refusal() {
         return links.values().stream()
                 .filter(link -> link.refusal != null)
-                .map(link -> " Member " + link.server.id().brief() + " at " + link.server.address() + " rejects this member: "
-                        + link.refusal)
+                .map(link -> " Member " + link.server.id().brief() + " at " + link.server.address()
+                        + " rejects this member: " + link.refusal)
                 .findFirst()
                 .orElse("");
     }

@@ -64,10 +64,7 @@ public final class RepairCoordinator implements CorruptionListener {
      */
     private void couldNotRead(IOException failure, Runnable retry) {
         if (retry == NO_RETRY) {
-            node.log()
-                    .warn(
-                            "Could not read stored data; it will be read again later: {}",
-                            failure.toString());
+            node.log().warn("Could not read stored data; it will be read again later: {}", failure.toString());
         } else {
             node.storageFailed(failure);
         }

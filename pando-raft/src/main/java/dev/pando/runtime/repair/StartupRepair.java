@@ -213,9 +213,9 @@ public final class StartupRepair {
     private void failOversized(long fromIndex) {
         end(new InvalidDataException(
                 ("The log in %s is corrupt, and the replacement entries from index %d on exceed the %d KiB that"
-                        + " this process can repair at once. Restart it with a larger heap, up to 4 GiB (-Xmx), or"
-                        + " remove member %s from its cluster and join as a new member with an empty data"
-                        + " directory.")
+                                + " this process can repair at once. Restart it with a larger heap, up to 4 GiB (-Xmx), or"
+                                + " remove member %s from its cluster and join as a new member with an empty data"
+                                + " directory.")
                         .formatted(directory.path(), fromIndex, maxBufferedBytes >> 10, identity.member())));
     }
 
@@ -249,9 +249,7 @@ public final class StartupRepair {
             if (missing == null && isVoteLost) {
                 findTerm();
             } else if (missing == null) {
-                log.info(
-                        "Repaired the log of member {}.",
-                        identity.member().brief());
+                log.info("Repaired the log of member {}.", identity.member().brief());
                 end(null);
             } else if (missing.isForLeader() && isVoteLost) {
                 end(new InvalidDataException("The term, the vote and the end of the log are all lost in "

@@ -137,8 +137,9 @@ public final class SessionTable {
     private Session used(LogEntry entry) {
         Session session = sessions.get(entry.session());
         if (session == null) {
-            throw new IllegalStateException("Index %d belongs to session %x, which is not open: the log violates an invariant."
-                    .formatted(entry.index(), entry.session()));
+            throw new IllegalStateException(
+                    "Index %d belongs to session %x, which is not open: the log violates an invariant."
+                            .formatted(entry.index(), entry.session()));
         }
         return session;
     }

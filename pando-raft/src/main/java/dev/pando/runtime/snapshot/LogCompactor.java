@@ -94,10 +94,9 @@ public final class LogCompactor {
         if (until > node.appliedIndex()) {
             complete(
                     done,
-                    new IllegalArgumentException(
-                            "Cannot compact the log up to index " + until
-                                    + ": this member has only applied it up to index "
-                                    + node.appliedIndex() + ". Nothing has changed."));
+                    new IllegalArgumentException("Cannot compact the log up to index " + until
+                            + ": this member has only applied it up to index "
+                            + node.appliedIndex() + ". Nothing has changed."));
             return;
         }
         waiting.add(new Request(until, taking, done));
@@ -121,8 +120,9 @@ public final class LogCompactor {
      * snapshot would wait forever if it occupied the space that the log needs. Called on the node's event loop.
      */
     public void giveWay() {
-        List<Request> usingSpace =
-                waiting.stream().filter(request -> request.taking().usesDiskSpace()).toList();
+        List<Request> usingSpace = waiting.stream()
+                .filter(request -> request.taking().usesDiskSpace())
+                .toList();
         waiting.removeAll(usingSpace);
         usingSpace.forEach(request -> parts.snapshotLoop().execute(() -> abandon(request)));
     }

@@ -44,8 +44,8 @@ public final class SnapshotCodec {
         DataOutputStream out = begin(writer, sessions, OF_EVENTS);
         for (byte[] event : events) {
             if (event.length > MAX_EVENT_BYTES) {
-                throw new IllegalArgumentException("A snapshot event has " + event.length
-                        + " bytes, but the limit is " + MAX_EVENT_BYTES + ". Split it into several events.");
+                throw new IllegalArgumentException("A snapshot event has " + event.length + " bytes, but the limit is "
+                        + MAX_EVENT_BYTES + ". Split it into several events.");
             }
             out.writeInt(event.length);
             out.write(event);

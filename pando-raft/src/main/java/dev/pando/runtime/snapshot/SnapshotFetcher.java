@@ -86,7 +86,9 @@ final class SnapshotFetcher {
     void fetch(Ready.Fetch wanted) {
         minIndex = wanted.minIndex();
         MemberId current = source;
-        if (current == null && diskFull.isLacking() && !diskFull.mayBeThere(node.loop().nanoTime())) {
+        if (current == null
+                && diskFull.isLacking()
+                && !diskFull.mayBeThere(node.loop().nanoTime())) {
             return;
         }
         if (current == null) {
@@ -309,7 +311,8 @@ final class SnapshotFetcher {
         }
         silentTicks++;
         int timeoutTicks = RETRY_ELECTION_TIMEOUTS * node.electionTicks();
-        if (silentTicks >= (sources.hasPartOf(current) ? PARTIAL_ELECTION_TIMEOUTS * node.electionTicks() : timeoutTicks)) {
+        if (silentTicks
+                >= (sources.hasPartOf(current) ? PARTIAL_ELECTION_TIMEOUTS * node.electionTicks() : timeoutTicks)) {
             end();
             sources.abandonSource(current, node.core().leader());
             fallBackToLeader(current);

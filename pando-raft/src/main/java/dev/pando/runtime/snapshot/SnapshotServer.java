@@ -248,8 +248,8 @@ final class SnapshotServer {
             int bytes = Math.min(pending.bytes, chunkBytes());
             serveChunk(reading, pending, bytes);
             if (bytes < pending.bytes) {
-                reading.pending.addFirst(
-                        new PendingRead(pending.requestId, pending.position + bytes, pending.bytes - bytes, pending.reply));
+                reading.pending.addFirst(new PendingRead(
+                        pending.requestId, pending.position + bytes, pending.bytes - bytes, pending.reply));
             }
             if (!reading.pending.isEmpty()) {
                 turns.add(member);
@@ -263,7 +263,8 @@ final class SnapshotServer {
     private int chunkBytes() {
         double timeoutSeconds = node.electionTimeoutNanos() / 1e9;
         return (int) Math.max(
-                MIN_CHUNK_BYTES, Math.min(Packet.SnapshotRead.MAX_BYTES, bytesPerSecond * timeoutSeconds / CHUNKS_PER_TIMEOUT));
+                MIN_CHUNK_BYTES,
+                Math.min(Packet.SnapshotRead.MAX_BYTES, bytesPerSecond * timeoutSeconds / CHUNKS_PER_TIMEOUT));
     }
 
     void tick() {

@@ -345,9 +345,8 @@ public final class StateMachineRunner implements CommandResultSource {
     private boolean apply(EntryRun run, AppliedState now) {
         LogEntry first = run.first();
         if (first.index() != now.index() + 1) {
-            throw new IllegalStateException(
-                    "The state machines received entry " + first.index() + " out of order, after entry "
-                            + now.index() + ".");
+            throw new IllegalStateException("The state machines received entry " + first.index()
+                    + " out of order, after entry " + now.index() + ".");
         }
         int count = first.kind() == EntryKind.DATA ? applyCommands(run) : 1;
         if (count == 0) {
@@ -395,7 +394,8 @@ public final class StateMachineRunner implements CommandResultSource {
     }
 
     /** Applies the command at offset {@code after} from the first entry of its run. */
-    private <C, R> void applyCommand(@Nullable HostedMachine<C, R> machine, LogEntry first, int after, ByteBuffer payload) {
+    private <C, R> void applyCommand(
+            @Nullable HostedMachine<C, R> machine, LogEntry first, int after, ByteBuffer payload) {
         long index = first.index() + after;
         if (skips.isSkipped(index)) {
             String message = "This command was skipped by an operator.";
@@ -511,7 +511,7 @@ public final class StateMachineRunner implements CommandResultSource {
     private static OutcomeUnknownException unsettled(RaftException reason) {
         return new OutcomeUnknownException(
                 "The command is committed and takes effect exactly once, but this member stopped before applying it.",
-                        reason);
+                reason);
     }
 
     @Override

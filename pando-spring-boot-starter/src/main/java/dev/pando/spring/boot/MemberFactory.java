@@ -92,7 +92,10 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
         try {
             member.leave();
         } catch (NotDoneException e) {
-            log.warn("Member {} could not leave the cluster and is shutting down anyway: {}", member.self(), e.getMessage());
+            log.warn(
+                    "Member {} could not leave the cluster and is shutting down anyway: {}",
+                    member.self(),
+                    e.getMessage());
         }
     }
 }

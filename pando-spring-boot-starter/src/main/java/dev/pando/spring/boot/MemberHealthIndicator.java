@@ -37,7 +37,8 @@ final class MemberHealthIndicator extends AbstractHealthIndicator {
         } else if (status.canCommit()) {
             health.up();
         } else {
-            health.outOfService().withDetail("trouble", "The cluster cannot commit entries: it has no leader or no quorum.");
+            health.outOfService()
+                    .withDetail("trouble", "The cluster cannot commit entries: it has no leader or no quorum.");
         }
     }
 }

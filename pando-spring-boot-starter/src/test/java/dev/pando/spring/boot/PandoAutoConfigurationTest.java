@@ -116,7 +116,8 @@ final class PandoAutoConfigurationTest {
                     .isInstanceOfSatisfying(InvalidConfigurationPropertyValueException.class, refusal -> {
                         assertThat(refusal.getName()).isEqualTo("pando.election-timeout");
                         assertThat(refusal.getValue()).isEqualTo(Duration.ofMillis(1));
-                        assertThat(refusal.getReason()).isEqualTo("The election timeout must be 50 ms to 1 min, but was 1 ms.");
+                        assertThat(refusal.getReason())
+                                .isEqualTo("The election timeout must be 50 ms to 1 min, but was 1 ms.");
                     });
         });
     }

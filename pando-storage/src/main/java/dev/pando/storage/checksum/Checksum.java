@@ -28,7 +28,10 @@ public final class Checksum {
     /** Returns the checksum of a block's first {@code length} bytes, skipping the checksum field at {@code crcAt}. */
     public static int ofBlock(ByteBuffer block, int crcAt, int length) {
         int after = crcAt + Integer.BYTES;
-        return new Checksum().add(block, 0, crcAt).add(block, after, length - after).value();
+        return new Checksum()
+                .add(block, 0, crcAt)
+                .add(block, after, length - after)
+                .value();
     }
 
     /**

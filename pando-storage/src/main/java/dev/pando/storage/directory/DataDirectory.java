@@ -105,10 +105,9 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory openExisting(Disk disk, Path directory, LogOptions options) throws IOException {
         if (!holdsMember(disk, directory)) {
-            throw new StorageException(
-                    "There is no member data in " + directory
-                            + ". Check that the disk is mounted and the path is correct. To create a new member"
-                            + " there, start a cluster or join one.");
+            throw new StorageException("There is no member data in " + directory
+                    + ". Check that the disk is mounted and the path is correct. To create a new member"
+                    + " there, start a cluster or join one.");
         }
         return open(disk, directory, options);
     }
@@ -133,7 +132,8 @@ public final class DataDirectory implements AutoCloseable {
         } catch (NotDirectoryException | FileAlreadyExistsException e) {
             throw new StorageException(
                     directory + " is not a directory. Specify an existing directory, or a path where one can be"
-                            + " created.", e);
+                            + " created.",
+                    e);
         } catch (IOException e) {
             throw unusable(directory, e);
         }
@@ -144,10 +144,9 @@ public final class DataDirectory implements AutoCloseable {
             return;
         }
         if (names.contains(GROUPS)) {
-            throw new StorageException(
-                    directory.resolve(IDENTITY)
-                            + " is missing, although the directory holds a member's log. Restore the file, or"
-                            + " give this member an empty directory and let it join as a new member.");
+            throw new StorageException(directory.resolve(IDENTITY)
+                    + " is missing, although the directory holds a member's log. Restore the file, or"
+                    + " give this member an empty directory and let it join as a new member.");
         }
         List<String> foreign =
                 names.stream().filter(name -> !EMPTY.contains(name)).toList();

@@ -126,7 +126,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     private static Snapshot read(Disk disk, Path path, long group, SnapshotNames.Named name) throws IOException {
         if (name.isSetAside()) {
-            throw new CorruptLogException(path, 0, 0, "the snapshot was marked as corrupt while the member was running.");
+            throw new CorruptLogException(
+                    path, 0, 0, "the snapshot was marked as corrupt while the member was running.");
         }
         try (Disk.File file = disk.open(path)) {
             return read(file, path, group, name);
@@ -151,7 +152,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         if (point.index() != name.index() || point.term() != name.term()) {
             throw new StorageException(
                     ("%s contains the snapshot of entry %d, term %d, which does not match its name: the"
-                            + " file was renamed or misplaced.")
+                                    + " file was renamed or misplaced.")
                             .formatted(path, point.index(), point.term()));
         }
     }
@@ -487,7 +488,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             if (found.header().id() != snapshot.id() || file.size() != snapshot.fileBytes()) {
                 throw new CorruptLogException(path, 0, 0, "the ID or size of the snapshot file changed unexpectedly.");
             }
-            return new FileSnapshotReader(snapshot, path, file, found, () -> markCorrupt(snapshot), () -> release(path));
+            return new FileSnapshotReader(
+                    snapshot, path, file, found, () -> markCorrupt(snapshot), () -> release(path));
         } catch (StorageException e) {
             markCorrupt(snapshot);
             throw e;
@@ -579,7 +581,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
         private void checkUsable() throws IOException {
             if (failure != null) {
-                throw new StorageException("An earlier write of this snapshot failed: " + failure.getMessage(), failure);
+                throw new StorageException(
+                        "An earlier write of this snapshot failed: " + failure.getMessage(), failure);
             }
             if (done) {
                 throw new StorageException("The snapshot writer is already finished or closed.");

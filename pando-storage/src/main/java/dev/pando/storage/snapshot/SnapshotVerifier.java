@@ -49,8 +49,7 @@ public final class SnapshotVerifier {
                 String what = SnapshotNames.isUnfinished(name)
                         ? "the snapshot was never finished; the next start deletes it."
                         : "this file does not belong to Pando.";
-                files.add(new SurveyedFile(
-                        path, file.size(), "unused data", List.of(Finding.note(path, 0, 0, what))));
+                files.add(new SurveyedFile(path, file.size(), "unused data", List.of(Finding.note(path, 0, 0, what))));
             }
         }
     }

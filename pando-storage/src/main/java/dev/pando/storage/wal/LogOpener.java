@@ -160,8 +160,7 @@ final class LogOpener {
 
     private void createFirst(VoteFile vote, boolean mustExist) throws IOException {
         if (vote.log().sequence() > 0 || FileSnapshotStore.areIn(disk, directory)) {
-            throw CorruptLogException.missing(
-                    log, "the log's files are missing, although this member has run before.");
+            throw CorruptLogException.missing(log, "the log's files are missing, although this member has run before.");
         }
         if (mustExist) {
             throw missing(log, "the log's files were not found");
@@ -210,11 +209,10 @@ final class LogOpener {
     }
 
     private static StorageException missing(Path path, String what) {
-        return new StorageException(
-                path + " is missing: " + what
-                        + ", although this member has run before. The member cannot safely keep its identity"
-                        + " without this data. Either mount or restore the data directory, or remove the member"
-                        + " from the cluster and let it join again with an empty directory.");
+        return new StorageException(path + " is missing: " + what
+                + ", although this member has run before. The member cannot safely keep its identity"
+                + " without this data. Either mount or restore the data directory, or remove the member"
+                + " from the cluster and let it join again with an empty directory.");
     }
 
     /** Returns the files that a crash left unfinished, and those of segments that are no longer part of the log. */

@@ -127,9 +127,8 @@ class NewerLogTest {
         disk.kill(); // nothing says that the last write was synced
         Path segment = GROUP.resolve("log/0000000000000001.log");
         makeKindUnknown(disk, segment, 4);
-        String refusal =
-                "Entry 4 of the log cannot be read. The record has the unknown kind 9: a newer version of "
-                        + "Pando wrote it. Run the version of Pando that wrote it, or a newer one.";
+        String refusal = "Entry 4 of the log cannot be read. The record has the unknown kind 9: a newer version of "
+                + "Pando wrote it. Run the version of Pando that wrote it, or a newer one.";
         assertUnchanged(disk, refusal, () -> open(disk, 1));
         assertUnchanged(disk, refusal, () -> OfflineLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(1)));
         assertThat(SegmentVerifier.of(disk, GROUP.resolve("log"), LogModel.GROUP, 1)

@@ -165,9 +165,8 @@ public final class AdminOperations {
 
     private void checkFailure(Machine asked, @Nullable Throwable failure) {
         if (failure != null && !(failure instanceof RaftException)) {
-            onViolation.accept(
-                    new Violation("Program", asked + " failed an admin operation with an unexpected exception: "
-                            + failure, failure));
+            onViolation.accept(new Violation(
+                    "Program", asked + " failed an admin operation with an unexpected exception: " + failure, failure));
         }
     }
 

@@ -24,8 +24,8 @@ import dev.pando.storage.directory.Admission;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.World;
@@ -169,7 +169,8 @@ public final class Cluster implements Machine.Owner {
     public List<Machine> down() {
         return memberships.entrySet().stream()
                 .filter(entry -> entry.getKey().member() == null
-                        && (entry.getValue() == MembershipStatus.MEMBER || entry.getValue() == MembershipStatus.LEAVING))
+                        && (entry.getValue() == MembershipStatus.MEMBER
+                                || entry.getValue() == MembershipStatus.LEAVING))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -383,9 +384,9 @@ public final class Cluster implements Machine.Owner {
         history.damaged(machine);
         RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, List.of());
         if (!(refusal instanceof InvalidDataException)) {
-            onViolation.accept(
-                    new Violation("EmptyStorage", machine
-                            + " was wiped, but resuming did not fail with InvalidDataException: " + refusal));
+            onViolation.accept(new Violation(
+                    "EmptyStorage",
+                    machine + " was wiped, but resuming did not fail with InvalidDataException: " + refusal));
         }
         reached.reached(Situation.MEMBER_REPLACED);
     }
@@ -521,8 +522,8 @@ public final class Cluster implements Machine.Owner {
         for (MemberHistory member : history.members()) {
             if (member.machine() == machine && committed.contains(member.id())) {
                 onViolation.accept(new Violation(
-                        "LeftIsCommitted", machine + " reports that it has left, but it is in the committed "
-                                + committed));
+                        "LeftIsCommitted",
+                        machine + " reports that it has left, but it is in the committed " + committed));
             }
         }
     }
@@ -586,7 +587,9 @@ public final class Cluster implements Machine.Owner {
         boolean isRemoved = cause instanceof RemovedException && mayBeRemoved.contains(machine);
         if (isTooOld(machine, cause)) {
             leftBehind(machine);
-        } else if (membership == MembershipStatus.LEFT || isRemoved || (membership == MembershipStatus.LEAVING && cause == null)) {
+        } else if (membership == MembershipStatus.LEFT
+                || isRemoved
+                || (membership == MembershipStatus.LEAVING && cause == null)) {
             left(machine);
         } else if (disks.hasCorruption(machine)
                 && cause instanceof StorageFailedException

@@ -70,25 +70,23 @@ public record Bounds(
 
     public Bounds {
         if (members < 1 || members > MOST_MEMBERS) {
-            throw new IllegalArgumentException("The number of members to explore must be 1 to 5, but was " + members
-                    + ".");
+            throw new IllegalArgumentException(
+                    "The number of members to explore must be 1 to 5, but was " + members + ".");
         }
         for (int count :
                 new int[] {terms, entries, crashes, losses, heartbeats, changes, jointChanges, compactions, campaigns
                 }) {
             if (count < 0 || count > MOST) {
-                throw new IllegalArgumentException("Each bound must be 0 to " + MOST + ", but one was " + count
-                        + ".");
+                throw new IllegalArgumentException("Each bound must be 0 to " + MOST + ", but one was " + count + ".");
             }
         }
         if (preVote && campaigns == MOST) {
             throw new IllegalArgumentException(
-                    "Pre-votes can repeat indefinitely, so pre-vote requires a limit on the number of "
-                            + "campaigns.");
+                    "Pre-votes can repeat indefinitely, so pre-vote requires a limit on the number of " + "campaigns.");
         }
         if (start == Start.UNEQUAL_LOGS && members != 3) {
-            throw new IllegalArgumentException("Starting with unequal logs requires 3 members, but the bounds have "
-                    + members + ".");
+            throw new IllegalArgumentException(
+                    "Starting with unequal logs requires 3 members, but the bounds have " + members + ".");
         }
     }
 }

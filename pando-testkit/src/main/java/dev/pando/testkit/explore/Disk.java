@@ -48,8 +48,8 @@ record Disk(HardState hardState, int log, long commitIndex, int base) {
         boolean isForward = next.term() > hardState.term()
                 || (next.term() == hardState.term() && (vote == null || vote.equals(next.vote())));
         if (!isForward) {
-            throw new Violation("TermAndVoteNeverGoBack", "The term and vote go back from " + hardState + " to "
-                    + next + ".");
+            throw new Violation(
+                    "TermAndVoteNeverGoBack", "The term and vote go back from " + hardState + " to " + next + ".");
         }
         return new Disk(next, log, commitIndex, base);
     }

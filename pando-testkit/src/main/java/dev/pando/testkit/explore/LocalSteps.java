@@ -115,9 +115,7 @@ final class LocalSteps {
         try {
             apply(step, action);
             return step.finish();
-        } catch (
-                RuntimeException
-                        e) { // any exception that would stop a member is a violation
+        } catch (RuntimeException e) { // any exception that would stop a member is a violation
             throw new Violation(e.getClass().getSimpleName(), String.valueOf(e.getMessage()), e);
         }
     }

@@ -117,8 +117,8 @@ final class ObsoleteMessages {
             }
         }
         if (!isSilent || !core.equals(before)) {
-            throw new Violation("StaleChangesNothing", before + " is affected by the obsolete message " + message
-                    + ".");
+            throw new Violation(
+                    "StaleChangesNothing", before + " is affected by the obsolete message " + message + ".");
         }
     }
 

@@ -62,14 +62,12 @@ final class StepFormatter {
                 switch (Action.kind(action)) {
                     case DELIVER -> "receives " + of(model.messages.get(argument));
                     case DELIVER_LATE ->
-                        "receives nothing for an election timeout, then receives "
-                                + of(model.messages.get(argument));
+                        "receives nothing for an election timeout, then receives " + of(model.messages.get(argument));
                     case CAMPAIGN -> "times out and campaigns";
                     case HEARTBEAT -> "is due to send a heartbeat";
                     case PROPOSE -> "is asked to append";
                     case UNREACHABLE -> "is told that " + name(argument) + " is unreachable";
-                    case FINISH_WRITES -> "completes a disk write"
-                            + (argument == 1 ? "" : " " + argument + " times");
+                    case FINISH_WRITES -> "completes a disk write" + (argument == 1 ? "" : " " + argument + " times");
                     case FINISH_LOAD -> "has read entries from disk";
                     case COMPACT -> "takes a snapshot and compacts its log";
                     case FETCH -> "has fetched a snapshot of " + model.cluster.logs.describe(argument);

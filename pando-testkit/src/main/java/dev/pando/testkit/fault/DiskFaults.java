@@ -132,8 +132,8 @@ final class DiskFaults {
         if (place == null) {
             return false;
         }
-        boolean isOff =
-                injection.kind() == FaultKind.TRUNCATED_FILE || injection.random().nextBoolean();
+        boolean isOff = injection.kind() == FaultKind.TRUNCATED_FILE
+                || injection.random().nextBoolean();
         cluster.disks().noteCorruption(victim, place.file());
         listener.happened(victim, injection.kind() + " in " + place.file());
         if (isOff) {
@@ -221,7 +221,8 @@ final class DiskFaults {
     }
 
     private @Nullable Place place(Injection injection, Machine victim) {
-        Place snapshot = injection.kind() == FaultKind.BIT_ROT && injection.random().nextInt(4) == 0 ? snapshot(victim) : null;
+        Place snapshot =
+                injection.kind() == FaultKind.BIT_ROT && injection.random().nextInt(4) == 0 ? snapshot(victim) : null;
         return snapshot == null ? entry(injection, victim) : snapshot;
     }
 

@@ -30,7 +30,8 @@ public final class Faults {
      *
      * @param areClocksReliable whether clocks must stay accurate enough for leases
      */
-    public Faults(World world, Cluster cluster, ClusterHistory history, FaultListener listener, boolean areClocksReliable) {
+    public Faults(
+            World world, Cluster cluster, ClusterHistory history, FaultListener listener, boolean areClocksReliable) {
         this.world = world;
         this.cluster = cluster;
         network = new NetworkFaults(world, cluster, listener);

@@ -106,7 +106,8 @@ final class NetworkFaults {
         }
         boolean outward = injection.random().nextBoolean();
         Link link = outward ? link(from, to) : link(to, from);
-        return cutFor(injection.lastsNanos(), List.of(link), from, "one-way cut from " + link.from() + " to " + link.to());
+        return cutFor(
+                injection.lastsNanos(), List.of(link), from, "one-way cut from " + link.from() + " to " + link.to());
     }
 
     private boolean chain(Injection injection, List<Machine> machines) {

@@ -43,7 +43,8 @@ final class ProcessFaults implements Observer {
      * @param isOver whether fault injection has ended
      * @param areClocksReliable whether clocks must stay accurate enough for leases: no jumps, and only slight drift
      */
-    ProcessFaults(World world, Cluster cluster, FaultListener listener, BooleanSupplier isOver, boolean areClocksReliable) {
+    ProcessFaults(
+            World world, Cluster cluster, FaultListener listener, BooleanSupplier isOver, boolean areClocksReliable) {
         this.isOver = isOver;
         this.areClocksReliable = areClocksReliable;
         this.world = world;
@@ -136,7 +137,9 @@ final class ProcessFaults implements Observer {
         }
         for (Machine machine : all) {
             Injection alone = new Injection(
-                    injection.kind(), injection.lastsNanos() + injection.random().nextLong(500_000_000), injection.random());
+                    injection.kind(),
+                    injection.lastsNanos() + injection.random().nextLong(500_000_000),
+                    injection.random());
             scheduleRestart(alone, machine);
         }
     }

@@ -119,7 +119,8 @@ public final class ClusterHistory {
         }
         SnapshotStore.Snapshot snapshot = member.store.snapshots().current();
         if (snapshot != null && snapshot.point().index() == member.store.baseIndex()) { // as after discarding
-            member.discardedIndex = Math.max(member.discardedIndex, snapshot.point().index());
+            member.discardedIndex =
+                    Math.max(member.discardedIndex, snapshot.point().index());
         }
     }
 
@@ -279,7 +280,9 @@ public final class ClusterHistory {
             if (index <= member.discardedIndex) {
                 discardedCorruption = damage;
             }
-            return discardedCorruption != null && discardedCorruption.file().equals(damage.file()) && discardedCorruption.offset() == damage.offset();
+            return discardedCorruption != null
+                    && discardedCorruption.file().equals(damage.file())
+                    && discardedCorruption.offset() == damage.offset();
         }
 
         @Override

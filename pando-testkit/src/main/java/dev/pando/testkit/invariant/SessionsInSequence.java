@@ -2,8 +2,8 @@ package dev.pando.testkit.invariant;
 
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.testkit.history.SessionDeadlines;
 import dev.pando.testkit.history.MemberHistory;
+import dev.pando.testkit.history.SessionDeadlines;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

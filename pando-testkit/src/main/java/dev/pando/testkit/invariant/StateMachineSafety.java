@@ -46,11 +46,7 @@ final class StateMachineSafety extends Invariant {
     @Override
     public void applies(MemberHistory member, List<LogEntry> entries) {
         entries.forEach(entry -> {
-            check(
-                    entry.index() <= history.committed().size(),
-                    "%s applies %s, which is not committed",
-                    member,
-                    entry);
+            check(entry.index() <= history.committed().size(), "%s applies %s, which is not committed", member, entry);
             same(member, entry);
         });
     }

@@ -63,8 +63,8 @@ final class Explanation<S> {
         int tooMany = answered.size() - 1;
         while (tooMany - fine > 1) {
             int middle = (fine + tooMany) >>> 1;
-            Answer answer =
-                    searchOf(recordedBefore(answerOrder(answered.get(middle)) + 1)).run();
+            Answer answer = searchOf(recordedBefore(answerOrder(answered.get(middle)) + 1))
+                    .run();
             if (answer == Answer.VIOLATION) {
                 tooMany = middle;
             } else {

@@ -48,8 +48,8 @@ public final class History {
 
     private void register(long value, long id) {
         if (value == Operation.ABSENT) {
-            throw new IllegalArgumentException("The value " + Operation.ABSENT
-                    + " is reserved for an absent key and cannot be written.");
+            throw new IllegalArgumentException(
+                    "The value " + Operation.ABSENT + " is reserved for an absent key and cannot be written.");
         }
         Long earlier = writes.putIfAbsent(value, id);
         if (earlier != null) {

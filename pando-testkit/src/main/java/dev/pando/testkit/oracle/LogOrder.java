@@ -105,8 +105,8 @@ public final class LogOrder {
                     return new Violation("acknowledged writes", call + " is missing from the log");
                 }
                 if (place.index() != written.index() || place.term() != written.term()) {
-                    return new Violation("acknowledged writes", call + " is at a different position in the log: "
-                            + place);
+                    return new Violation(
+                            "acknowledged writes", call + " is at a different position in the log: " + place);
                 }
             }
         }
@@ -121,8 +121,8 @@ public final class LogOrder {
             if (before != null && before.index() >= placement.index()) {
                 return new Violation(
                         "order of a client",
-                        placement.call + " was invoked after " + before.call + ", but " + placement.place
-                                + " precedes " + before.place);
+                        placement.call + " was invoked after " + before.call + ", but " + placement.place + " precedes "
+                                + before.place);
             }
         }
         return null;

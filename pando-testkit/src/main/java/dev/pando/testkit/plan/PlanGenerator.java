@@ -76,8 +76,9 @@ public final class PlanGenerator {
     /** Chooses the cluster size. Three is the most likely, because it is the most common in practice. */
     private static int members(SimulationOptions options, Dice random) {
         int atLeast = random.happens(100) ? 1 : 2;
-        int chosen =
-                random.happens(400) ? 3 : Math.max(atLeast, random.nextInt(options.minMembers(), options.maxMembers() + 1));
+        int chosen = random.happens(400)
+                ? 3
+                : Math.max(atLeast, random.nextInt(options.minMembers(), options.maxMembers() + 1));
         int limit = options.plan().members() == 0
                 ? options.maxMembers()
                 : options.plan().members();

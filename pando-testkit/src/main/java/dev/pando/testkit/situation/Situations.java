@@ -14,7 +14,8 @@ public final class Situations {
      *
      * @param isPartitioned whether any network link is currently cut
      */
-    public static List<Observer> detectors(ClusterHistory history, SituationCounter reached, BooleanSupplier isPartitioned) {
+    public static List<Observer> detectors(
+            ClusterHistory history, SituationCounter reached, BooleanSupplier isPartitioned) {
         return List.of(
                 new ElectionSituations(history, reached, isPartitioned),
                 new LogSituations(reached),

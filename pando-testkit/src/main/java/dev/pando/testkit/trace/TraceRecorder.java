@@ -33,8 +33,7 @@ public final class TraceRecorder implements Trace {
     /** Creates a recorder that keeps the latest {@code limit} events, and the older events needed to interpret them. */
     public TraceRecorder(int limit) {
         if (limit < 1) {
-            throw new IllegalArgumentException("The recorder's limit must be at least 1 event, but was " + limit
-                    + ".");
+            throw new IllegalArgumentException("The recorder's limit must be at least 1 event, but was " + limit + ".");
         }
         this.limit = limit;
     }

@@ -17,8 +17,8 @@ import dev.pando.testkit.oracle.Operation;
 import dev.pando.testkit.oracle.Result;
 import dev.pando.testkit.oracle.Verdict;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.World;
@@ -317,11 +317,12 @@ public final class Clients implements Load {
         CompletableFuture<?> probe() {
             skipRefusedValues();
             return write().handle((done, failure) -> failure)
-                    .thenCompose(failure -> failure != null && checkFailure(failure).mayHaveTakenEffect()
-                            ? writeAgain()
-                            : failure != null
-                                    ? CompletableFuture.failedFuture(failure)
-                                    : CompletableFuture.completedFuture(null));
+                    .thenCompose(
+                            failure -> failure != null && checkFailure(failure).mayHaveTakenEffect()
+                                    ? writeAgain()
+                                    : failure != null
+                                            ? CompletableFuture.failedFuture(failure)
+                                            : CompletableFuture.completedFuture(null));
         }
 
         private CompletableFuture<?> writeAgain() {

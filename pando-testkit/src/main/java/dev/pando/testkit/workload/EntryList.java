@@ -172,7 +172,7 @@ final class EntryList implements Flow.Subscriber<Entry> {
 
     @Override
     public void onComplete() {
-        throw new Violation("DeliveryToPrograms", "the log stream of " + member.self()
-                + " completed, but it must never end");
+        throw new Violation(
+                "DeliveryToPrograms", "the log stream of " + member.self() + " completed, but it must never end");
     }
 }

@@ -156,8 +156,8 @@ public final class ProgramLoad<P> implements Load {
                     && ByteBuffer.wrap(log.get((int) where.index() - 1).payload())
                             .equals(append.payload());
             if (!isThere) {
-                throw new Violation("acknowledged writes", "the append acknowledged at " + where
-                        + " is not in the log");
+                throw new Violation(
+                        "acknowledged writes", "the append acknowledged at " + where + " is not in the log");
             }
         }
         try {

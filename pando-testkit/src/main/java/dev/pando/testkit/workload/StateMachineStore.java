@@ -11,8 +11,8 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.World;
@@ -172,16 +172,15 @@ final class StateMachineStore implements Store {
             }
         }
         if (!found.commands().equals(expected)) {
-            onViolation.accept(new Violation(
-                    "SameState", machine + " applied commands that differ from the committed ones"));
+            onViolation.accept(
+                    new Violation("SameState", machine + " applied commands that differ from the committed ones"));
         }
         KeyValueMachine.State first = state;
         if (first == null) {
             state = found;
         } else if (!first.equals(found)) {
             onViolation.accept(
-                    new Violation("SameState", machine
-                            + " saw different times or random numbers than another member"));
+                    new Violation("SameState", machine + " saw different times or random numbers than another member"));
         }
     }
 

@@ -59,9 +59,8 @@ final class HistoryTest {
         history.failed(write);
         assertThatThrownBy(() -> history.completed(write, 20, new Written(1, 1)))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage(
-                        "The outcome of client 3's write k=7 (failed, invoked at 0.00000001 s)"
-                                + " has already been recorded.");
+                .hasMessage("The outcome of client 3's write k=7 (failed, invoked at 0.00000001 s)"
+                        + " has already been recorded.");
         assertThatThrownBy(() -> history.unknown(write)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> history.failed(write)).isInstanceOf(IllegalStateException.class);
     }
@@ -103,9 +102,8 @@ final class HistoryTest {
         long first = history.invoke(3, SET, 10);
         assertThatThrownBy(() -> history.completed(first, 20, new Found(7)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage(
-                        "client 3's compare-and-set k from 7 to 8 (outcome unknown, invoked at 0.00000001 s) cannot"
-                                + " have the result \"found 7\".");
+                .hasMessage("client 3's compare-and-set k from 7 to 8 (outcome unknown, invoked at 0.00000001 s) cannot"
+                        + " have the result \"found 7\".");
         history.completed(first, 20, new Found(0));
         long second = history.invoke(3, new CompareAndSet("k", 0, 9), 20);
         assertThat(history.call(second).isReadOnly()).isFalse();

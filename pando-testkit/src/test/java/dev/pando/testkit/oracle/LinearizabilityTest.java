@@ -436,12 +436,11 @@ final class LinearizabilityTest {
         Verdict verdict = Linearizability.check(on.history);
         Counterexample why = Objects.requireNonNull(verdict.counterexample());
         List<Call> calls = on.history.calls();
-        String sentence =
-                "no order of the calls on key k explains the results: 2 of them can be ordered, the last"
-                        + " being client 0's write k=8 (acknowledged at index 2 of term 1, 0.000003 s to 0.000004 s); after that"
-                        + " the key holds 8, and client 1's read k (found 7, 0.000006 s to 0.000007 s)"
-                        + " cannot be linearized; 7 was written by"
-                        + " client 0's write k=7 (acknowledged at index 1 of term 1, 0.000001 s to 0.000002 s)";
+        String sentence = "no order of the calls on key k explains the results: 2 of them can be ordered, the last"
+                + " being client 0's write k=8 (acknowledged at index 2 of term 1, 0.000003 s to 0.000004 s); after that"
+                + " the key holds 8, and client 1's read k (found 7, 0.000006 s to 0.000007 s)"
+                + " cannot be linearized; 7 was written by"
+                + " client 0's write k=7 (acknowledged at index 1 of term 1, 0.000001 s to 0.000002 s)";
         assertThat(why)
                 .isEqualTo(new Counterexample(
                         "k",

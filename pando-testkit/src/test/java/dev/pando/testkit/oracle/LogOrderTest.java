@@ -124,9 +124,10 @@ final class LogOrderTest {
         on.write(0, 8);
         on.write(0, 7);
         assertThat(violation(SEVEN_AT_1, EIGHT_AT_2))
-                .isEqualTo("order of a client: client 0's write k=7 (outcome unknown, invoked at 0.000002 s) was invoked"
-                        + " after client 0's write k=8 (outcome unknown, invoked at 0.000001 s), but 7 at index 1"
-                        + " of term 1 precedes 8 at index 2 of term 1");
+                .isEqualTo(
+                        "order of a client: client 0's write k=7 (outcome unknown, invoked at 0.000002 s) was invoked"
+                                + " after client 0's write k=8 (outcome unknown, invoked at 0.000001 s), but 7 at index 1"
+                                + " of term 1 precedes 8 at index 2 of term 1");
     }
 
     @Test

@@ -128,8 +128,7 @@ final class LogRepairTest {
     void whatIsTooMuchASnapshotStandsForOnceOneIsThere() {
         isAwayAndDamaged();
         away.setHeapBytes(6_000);
-        assertThat(repaired(away))
-                .hasMessageContaining("exceed the 1 KiB that this process can repair at once");
+        assertThat(repaired(away)).hasMessageContaining("exceed the 1 KiB that this process can repair at once");
         othersDropWhatIsDamaged();
         comesBack(away);
         assertThat(SimulatedCluster.member(away).log().snapshot()).isPresent();

@@ -34,8 +34,7 @@ final class LostQuorumTest {
                 .cause()
                 .isInstanceOf(NotDoneException.class)
                 .hasMessage("The member can't leave: The change would leave too few responsive voters for a quorum. "
-                        + "Not responding: member %s at %s."
-                                .formatted(downId.brief(), down.address())
+                        + "Not responding: member %s at %s.".formatted(downId.brief(), down.address())
                         + " Start enough of them, first remove those that are permanently lost, or force the change.");
         cluster.await(SimulatedCluster.append(other, "still served"));
     }

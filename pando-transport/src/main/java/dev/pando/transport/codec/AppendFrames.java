@@ -123,8 +123,9 @@ final class AppendFrames {
 
     private static void write(Packet.CommandResults results, Output out) throws IOException {
         if (results.outcomes().size() > Packet.CommandResults.MAX_OUTCOMES) {
-            throw new IllegalArgumentException(results.outcomes().size()
-                    + " outcomes can't be sent in one packet; the limit is " + Packet.CommandResults.MAX_OUTCOMES + ".");
+            throw new IllegalArgumentException(
+                    results.outcomes().size() + " outcomes can't be sent in one packet; the limit is "
+                            + Packet.CommandResults.MAX_OUTCOMES + ".");
         }
         out.u64(results.session());
         out.u64(results.firstSequence());

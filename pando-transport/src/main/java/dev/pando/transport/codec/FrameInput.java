@@ -85,8 +85,8 @@ public final class FrameInput {
         }
         int length = ByteBuffer.wrap(lengthField).getInt();
         if (length < FrameCodec.HEADER_BYTES || length > maxBytes) {
-            throw new WireFormatException("A frame declares a length of " + Integer.toUnsignedString(length) + " bytes; from "
-                    + FrameCodec.HEADER_BYTES + " to " + maxBytes + " are allowed.");
+            throw new WireFormatException("A frame declares a length of " + Integer.toUnsignedString(length)
+                    + " bytes; from " + FrameCodec.HEADER_BYTES + " to " + maxBytes + " are allowed.");
         }
         return body(length);
     }

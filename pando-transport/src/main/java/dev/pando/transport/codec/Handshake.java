@@ -124,7 +124,8 @@ public final class Handshake {
             case WELCOME -> welcome(hello, in);
             case REFUSAL -> new Verdict.Refusal(ofCode(in.u8()), in.text());
             default ->
-                throw new WireFormatException("The first frame is of type " + type + ", neither a welcome nor a rejection.");
+                throw new WireFormatException(
+                        "The first frame is of type " + type + ", neither a welcome nor a rejection.");
         };
     }
 
@@ -156,8 +157,9 @@ public final class Handshake {
         if (level < Math.max(hello.minLevel(), ProtocolLevel.LOWEST)) {
             return new Verdict.Refusal(
                     Verdict.Code.LEVEL,
-                    "The member supports protocol " + levels(ProtocolLevel.LOWEST, highest) + ", but the connecting side supports "
-                            + levels(hello.minLevel(), hello.maxLevel()) + ": upgrade the older one.");
+                    "The member supports protocol " + levels(ProtocolLevel.LOWEST, highest)
+                            + ", but the connecting side supports " + levels(hello.minLevel(), hello.maxLevel())
+                            + ": upgrade the older one.");
         }
         Verdict verdict = acceptor.greet(hello);
         return verdict instanceof Verdict.Welcome welcome ? welcome.atLevel(level) : verdict;

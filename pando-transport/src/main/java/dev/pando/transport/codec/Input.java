@@ -180,8 +180,8 @@ public final class Input {
 
     private void require(int length) throws WireFormatException {
         if (buffer.remaining() < length) {
-            throw new WireFormatException(
-                    "The frame is truncated: " + length + " more bytes were expected, but " + buffer.remaining() + " are left.");
+            throw new WireFormatException("The frame is truncated: " + length + " more bytes were expected, but "
+                    + buffer.remaining() + " are left.");
         }
     }
 }

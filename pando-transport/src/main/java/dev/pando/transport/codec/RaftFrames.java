@@ -78,7 +78,8 @@ final class RaftFrames {
         long index = previousIndex;
         for (EntryRun run : Entries.runsOf(entries)) {
             if (run.first().index() - 1 != index) {
-                throw new WireFormatException("The entries are not contiguous: entry " + run.first().index() + " follows " + index + ".");
+                throw new WireFormatException(
+                        "The entries are not contiguous: entry " + run.first().index() + " follows " + index + ".");
             }
             index = run.last().index();
         }

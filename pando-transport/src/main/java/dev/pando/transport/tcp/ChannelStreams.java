@@ -67,8 +67,7 @@ final class ChannelStreams implements AutoCloseable {
         } catch (ClosedSelectorException e) {
             throw (IOException) new SocketException("Socket closed").initCause(e);
         }
-        if (Thread.interrupted()
-                && !selector.isOpen()) { // clear stray interrupts, or select would spin
+        if (Thread.interrupted() && !selector.isOpen()) { // clear stray interrupts, or select would spin
             throw new SocketException("Socket closed");
         }
     }

@@ -60,7 +60,8 @@ enum ForeignProtocol {
                                 + "\r\nConnection: close\r\n\r\n" + BODY)
                         .getBytes(StandardCharsets.US_ASCII);
             case TLS -> // lets a Pando peer that uses TLS recognize a plaintext member
-                Handshake.encode(new Verdict.Refusal(Verdict.Code.CERTIFICATE, "This member does not have TLS enabled."));
+                Handshake.encode(
+                        new Verdict.Refusal(Verdict.Code.CERTIFICATE, "This member does not have TLS enabled."));
             case SSH, UNKNOWN -> new byte[0];
         };
     }

@@ -67,7 +67,8 @@ final class IncomingConnection implements HandshakeSlots.Pending {
         engine.rateLimitedLog()
                 .info(
                         RateLimitedLog.Topic.SILENT,
-                        remoteAddress + " was disconnected before completing the handshake, because too many connections "
+                        remoteAddress
+                                + " was disconnected before completing the handshake, because too many connections "
                                 + "were pending.");
         connection.end(CloseReason.Kind.LOST, "The connection was evicted by newer ones during the handshake.");
     }
@@ -145,7 +146,9 @@ final class IncomingConnection implements HandshakeSlots.Pending {
             return protocol == ForeignProtocol.TLS ? tlsHandshake(tls, all) : rejectProtocol(protocol);
         } catch (WireFormatException e) {
             engine.rateLimitedLog()
-                    .info(RateLimitedLog.Topic.FOREIGN_PROTOCOL, remoteAddress + " sent an invalid handshake: " + e.getMessage());
+                    .info(
+                            RateLimitedLog.Topic.FOREIGN_PROTOCOL,
+                            remoteAddress + " sent an invalid handshake: " + e.getMessage());
             return null;
         } finally {
             deadline.cancel();
@@ -155,7 +158,9 @@ final class IncomingConnection implements HandshakeSlots.Pending {
 
     private @Nullable Accepted rejectProtocol(ForeignProtocol protocol) throws IOException {
         engine.rateLimitedLog()
-                .info(RateLimitedLog.Topic.FOREIGN_PROTOCOL, protocol.description() + " from " + remoteAddress + ". The connection was closed.");
+                .info(
+                        RateLimitedLog.Topic.FOREIGN_PROTOCOL,
+                        protocol.description() + " from " + remoteAddress + ". The connection was closed.");
         respondAndClose(protocol.response());
         return null;
     }

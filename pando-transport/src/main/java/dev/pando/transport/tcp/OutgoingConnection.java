@@ -52,13 +52,16 @@ final class OutgoingConnection {
             connection.end(CloseReason.Kind.UNREACHABLE, e.getMessage());
         } catch (WireFormatException e) {
             connection.end(
-                    CloseReason.Kind.PROTOCOL, "The server at " + address + " is not a Pando member. " + e.getMessage());
+                    CloseReason.Kind.PROTOCOL,
+                    "The server at " + address + " is not a Pando member. " + e.getMessage());
         } catch (SSLException e) {
             connection.end(CloseReason.refused(new Verdict.Refusal(
-                    Verdict.Code.CERTIFICATE, "The TLS handshake with " + address + " failed: " + TlsErrors.describe(e) + ".")));
+                    Verdict.Code.CERTIFICATE,
+                    "The TLS handshake with " + address + " failed: " + TlsErrors.describe(e) + ".")));
         } catch (TlsStreams.PlainTextException e) {
             connection.end(CloseReason.refused(new Verdict.Refusal(
-                    Verdict.Code.CERTIFICATE, "The TLS handshake with " + address + " failed: " + e.getMessage() + ".")));
+                    Verdict.Code.CERTIFICATE,
+                    "The TLS handshake with " + address + " failed: " + e.getMessage() + ".")));
         } catch (IOException e) {
             connection.lost(e);
         } catch (RuntimeException | Error e) {
@@ -100,8 +103,8 @@ final class OutgoingConnection {
                 Sockets.tune(socket);
                 return socket;
             } catch (SocketTimeoutException e) {
-                problem =
-                        "no response within " + engine.options().connectTimeout().toMillis() + " ms";
+                problem = "no response within "
+                        + engine.options().connectTimeout().toMillis() + " ms";
                 socket.close();
             } catch (IOException e) {
                 problem = String.valueOf(e.getMessage());
@@ -116,7 +119,8 @@ final class OutgoingConnection {
         try {
             Address target = Address.parse(address);
             if (target.port() == 0) {
-                throw new UnreachableException("The address '" + address + "' has port 0, which is valid only for listening.");
+                throw new UnreachableException(
+                        "The address '" + address + "' has port 0, which is valid only for listening.");
             }
             return target;
         } catch (IllegalArgumentException e) {

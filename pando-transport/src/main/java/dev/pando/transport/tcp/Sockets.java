@@ -43,7 +43,7 @@ class Sockets {
         if (!isOfThisMachine(host)) {
             throw new IOException("Can't listen on " + address + ": " + host.getHostAddress()
                     + " is not an address of this host. Listen on a local address, or on 0.0.0.0 for all of"
-                            + " them, and advertise the address that others connect to.");
+                    + " them, and advertise the address that others connect to.");
         }
         ServerSocket server = unbound();
         try {

@@ -208,7 +208,9 @@ final class TcpConnection implements Connection {
         }
         Duration timeout = engine.options().peerTimeout();
         if (opened.in.waitingNanos() > timeout.toNanos()) {
-            end(CloseReason.Kind.LOST, "No data was received from " + remoteAddress + " for " + timeout.toMillis() + " ms.");
+            end(
+                    CloseReason.Kind.LOST,
+                    "No data was received from " + remoteAddress + " for " + timeout.toMillis() + " ms.");
         } else if (opened.writer.stuckNanos() > timeout.toNanos()) {
             end(
                     CloseReason.Kind.LOST,

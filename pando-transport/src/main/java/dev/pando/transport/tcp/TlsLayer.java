@@ -87,7 +87,8 @@ final class TlsLayer {
         if (!peer.isMember(options().memberMark())) {
             return new Verdict.Refusal(
                     Verdict.Code.CERTIFICATE,
-                    "Your certificate, for " + peer.names() + ", is a client certificate: a member certificate must have the subject alternative "
+                    "Your certificate, for " + peer.names()
+                            + ", is a client certificate: a member certificate must have the subject alternative "
                             + "name "
                             + options().memberMark() + ".");
         }
@@ -161,7 +162,6 @@ final class TlsLayer {
                 connection.remoteAddress(),
                 peer.names());
         connection.end(
-                CloseReason.Kind.LOST,
-                "The certificate of " + connection.remoteAddress() + " is no longer trusted.");
+                CloseReason.Kind.LOST, "The certificate of " + connection.remoteAddress() + " is no longer trusted.");
     }
 }

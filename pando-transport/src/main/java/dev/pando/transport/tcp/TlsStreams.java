@@ -100,7 +100,8 @@ final class TlsStreams {
             case NEED_WRAP -> output.flight();
             case NEED_UNWRAP, NEED_UNWRAP_AGAIN -> {
                 if (!input.advance()) {
-                    throw new EOFException("The peer closed the connection during the TLS handshake: does it have TLS enabled?");
+                    throw new EOFException(
+                            "The peer closed the connection during the TLS handshake: does it have TLS enabled?");
                 }
             }
             default -> {
@@ -230,7 +231,8 @@ final class TlsStreams {
             return switch (status) {
                 case OK -> true;
                 case BUFFER_UNDERFLOW -> receive();
-                case BUFFER_OVERFLOW -> throw new SSLException("application data arrived before the handshake was complete");
+                case BUFFER_OVERFLOW ->
+                    throw new SSLException("application data arrived before the handshake was complete");
                 case CLOSED -> false;
             };
         }

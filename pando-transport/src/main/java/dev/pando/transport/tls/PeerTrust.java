@@ -103,13 +103,14 @@ final class PeerTrust extends X509ExtendedTrustManager {
                     "the peer's certificate expired on " + first.getNotAfter().toInstant(), e);
         } catch (CertificateNotYetValidException early) {
             return new CertificateException(
-                    "the peer's certificate is not valid until " + first.getNotBefore().toInstant()
-                            + "; check the clocks of both hosts",
+                    "the peer's certificate is not valid until "
+                            + first.getNotBefore().toInstant() + "; check the clocks of both hosts",
                     e);
         }
         return new CertificateException(
-                "the peer's certificate, for " + PeerNames.of(first) + " and issued by '" + first.getIssuerX500Principal()
-                        + "', is not signed by a certificate authority in " + file + ", or is not valid for this use (" + e.getMessage() + ")",
+                "the peer's certificate, for " + PeerNames.of(first) + " and issued by '"
+                        + first.getIssuerX500Principal() + "', is not signed by a certificate authority in " + file
+                        + ", or is not valid for this use (" + e.getMessage() + ")",
                 e);
     }
 

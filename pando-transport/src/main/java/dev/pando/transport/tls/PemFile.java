@@ -40,8 +40,8 @@ record PemFile(Path path, ByteBuffer content) {
             try {
                 return Base64.getMimeDecoder().decode(text.strip());
             } catch (IllegalArgumentException e) { // not chained: its message may quote part of a key
-                throw new UnusableFileException(
-                        path + " has a " + label + " block that is not valid Base64: check whether the file was truncated or edited.");
+                throw new UnusableFileException(path + " has a " + label
+                        + " block that is not valid Base64: check whether the file was truncated or edited.");
             }
         }
 
@@ -86,7 +86,8 @@ record PemFile(Path path, ByteBuffer content) {
             }
         }
         if (certificates.isEmpty()) {
-            throw new UnusableFileException(path + " contains no certificate: expected a block that begins with -----BEGIN CERTIFICATE-----, but"
+            throw new UnusableFileException(path
+                    + " contains no certificate: expected a block that begins with -----BEGIN CERTIFICATE-----, but"
                     + " found " + (blocks().isEmpty() ? "none" : blocks()) + ".");
         }
         return certificates;

@@ -32,7 +32,8 @@ final class PrivateKeys {
         PemFile.Block block = file.blocks().stream()
                 .filter(b -> b.label().endsWith("PRIVATE KEY"))
                 .findFirst()
-                .orElseThrow(() -> new UnusableFileException(path + " contains no private key: expected a block that begins with -----BEGIN PRIVATE KEY-----."));
+                .orElseThrow(() -> new UnusableFileException(path
+                        + " contains no private key: expected a block that begins with -----BEGIN PRIVATE KEY-----."));
         PrivateKey key = decode(path, block, owner);
         if (!belongTogether(key, owner)) {
             throw otherKey(path, null);
@@ -42,7 +43,8 @@ final class PrivateKeys {
 
     private static PrivateKey decode(Path path, PemFile.Block block, PublicKey owner) throws UnusableFileException {
         if (block.label().startsWith("ENCRYPTED") || block.text().contains("ENCRYPTED")) {
-            throw new UnusableFileException(path + " contains an encrypted key, which is not supported because members start unattended. Decrypt"
+            throw new UnusableFileException(path
+                    + " contains an encrypted key, which is not supported because members start unattended. Decrypt"
                     + " it with `openssl pkey -in " + path.getFileName()
                     + " -out decrypted.pem`, and make that file readable only by the member.");
         }
@@ -54,8 +56,8 @@ final class PrivateKeys {
                         case "RSA PRIVATE KEY", "EC PRIVATE KEY" ->
                             der(SEQUENCE, VERSION_0, kind(owner), der(OCTETS, content));
                         default ->
-                            throw new UnusableFileException(path + " contains a key of the unsupported type " + block.label()
-                                    + ": convert it with `openssl pkey`.");
+                            throw new UnusableFileException(path + " contains a key of the unsupported type "
+                                    + block.label() + ": convert it with `openssl pkey`.");
                     };
             return KeyFactory.getInstance(owner.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } catch (GeneralSecurityException e) {
@@ -64,9 +66,9 @@ final class PrivateKeys {
     }
 
     private static UnusableFileException otherKey(Path path, @Nullable Throwable e) {
-        String message =
-                "The key in " + path + " does not match the certificate, or is corrupt: use the key that the certificate was "
-                        + "issued for.";
+        String message = "The key in " + path
+                + " does not match the certificate, or is corrupt: use the key that the certificate was "
+                + "issued for.";
         return e == null ? new UnusableFileException(message) : new UnusableFileException(message, e);
     }
 
@@ -78,8 +80,8 @@ final class PrivateKeys {
                     case "EC" -> "SHA256withECDSA";
                     case "EdDSA" -> "EdDSA";
                     default ->
-                        throw new UnusableFileException("The certificate has a key of the unsupported type " + owner.getAlgorithm()
-                                + ": use RSA, EC or EdDSA.");
+                        throw new UnusableFileException("The certificate has a key of the unsupported type "
+                                + owner.getAlgorithm() + ": use RSA, EC or EdDSA.");
                 };
         try {
             byte[] text = new byte[32];

@@ -20,8 +20,8 @@ public final class TlsErrors {
         // Newer JDKs put the alert's name in parentheses before this text.
         int alert = message.indexOf(ALERT);
         if (alert >= 0) {
-            return "the peer rejected this side's certificate or TLS version (" + message.substring(alert + ALERT.length())
-                    + "); see the peer's log for the reason";
+            return "the peer rejected this side's certificate or TLS version ("
+                    + message.substring(alert + ALERT.length()) + "); see the peer's log for the reason";
         }
         return message;
     }

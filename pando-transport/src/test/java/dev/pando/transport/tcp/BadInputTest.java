@@ -89,7 +89,8 @@ final class BadInputTest {
         try (LoopbackServer server = new LoopbackServer(patient());
                 RawPeer stranger = RawPeer.connect(server.port())) {
             stranger.say(new byte[] {0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, (byte) 0xfc, 0x03, 0x03});
-            Verdict.Refusal refusal = new Verdict.Refusal(Verdict.Code.CERTIFICATE, "This member does not have TLS enabled.");
+            Verdict.Refusal refusal =
+                    new Verdict.Refusal(Verdict.Code.CERTIFICATE, "This member does not have TLS enabled.");
             assertThat(stranger.hearUntilClosed()).isEqualTo(Handshake.encode(refusal));
             server.goodClientIsUnharmed();
         }

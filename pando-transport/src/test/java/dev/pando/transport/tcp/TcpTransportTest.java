@@ -114,11 +114,10 @@ final class TcpTransportTest {
         };
         transport(TcpOptions.builder(), silent).connect("127.0.0.1:1", CLIENT, hears);
         assertThat(Await.closed(hears))
-                .isEqualTo(
-                        new CloseReason(
-                                CloseReason.Kind.UNREACHABLE,
-                                "Can't connect to 127.0.0.1:1 (no response within 3000 ms): is the member"
-                                        + " running there?"));
+                .isEqualTo(new CloseReason(
+                        CloseReason.Kind.UNREACHABLE,
+                        "Can't connect to 127.0.0.1:1 (no response within 3000 ms): is the member"
+                                + " running there?"));
     }
 
     @Test
@@ -139,7 +138,8 @@ final class TcpTransportTest {
                 socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 CloseReason reason = Await.closed(hears);
                 assertThat(reason.kind()).isEqualTo(CloseReason.Kind.PROTOCOL);
-                assertThat(reason.detail()).startsWith("The server at " + local(web.getLocalPort()) + " is not a Pando");
+                assertThat(reason.detail())
+                        .startsWith("The server at " + local(web.getLocalPort()) + " is not a Pando");
             }
         }
     }

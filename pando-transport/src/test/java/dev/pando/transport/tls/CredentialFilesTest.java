@@ -118,7 +118,9 @@ final class CredentialFilesTest {
         assertRefused(
                 AUTHORITY.issue("DNS:elsewhere", "URI:pando:member").in(directory, "a", AUTHORITY),
                 "not for localhost but for 'CN=somebody' (DNS:elsewhere, URI:pando:member)");
-        assertRefused(AUTHORITY.issue("DNS:localhost").in(directory, "b", AUTHORITY), "the peer presented a client certificate");
+        assertRefused(
+                AUTHORITY.issue("DNS:localhost").in(directory, "b", AUTHORITY),
+                "the peer presented a client certificate");
         assertRefused(AUTHORITY.member().in(directory, "c", other), "is not signed by a certificate authority in ");
         Instant past = Instant.now().minus(Duration.ofDays(9));
         assertRefused(

@@ -86,7 +86,11 @@ public final class BenchCommand implements Callable<Integer> {
             description = "Member that receives the requests: leader or follower. Default: leader.")
     private LoadedCluster.Where at = LoadedCluster.Where.leader;
 
-    @Option(names = "--members", paramLabel = "N", defaultValue = "3", description = "Cluster size, 1 to 9. Default: 3.")
+    @Option(
+            names = "--members",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "Cluster size, 1 to 9. Default: 3.")
     private int members;
 
     @Option(
@@ -139,7 +143,11 @@ public final class BenchCommand implements Callable<Integer> {
             description = "Warm-up time before the first run, with " + WARM_UP_IN_FLIGHT + " in flight. Default: 5.")
     private int warmUpSeconds;
 
-    @Option(names = "--seconds", paramLabel = "N", defaultValue = "10", description = "Duration of each run. Default: 10.")
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            defaultValue = "10",
+            description = "Duration of each run. Default: 10.")
     private int seconds;
 
     /** The operation to benchmark. */

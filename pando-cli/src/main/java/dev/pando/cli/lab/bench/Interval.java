@@ -1,8 +1,8 @@
 package dev.pando.cli.lab.bench;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pando.cli.support.Usage;
 import dev.pando.cli.output.Json;
+import dev.pando.cli.support.Usage;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 

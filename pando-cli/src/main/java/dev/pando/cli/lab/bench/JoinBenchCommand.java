@@ -107,8 +107,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
             names = "--snapshot-rate",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description =
-                    "Snapshot bytes that a member serves per second, such as 64MiB. Default: unlimited.")
+            description = "Snapshot bytes that a member serves per second, such as 64MiB. Default: unlimited.")
     private @Nullable Integer snapshotRate;
 
     public JoinBenchCommand(CliContext environment) {

@@ -1,9 +1,9 @@
 package dev.pando.cli.lab.bench;
 
 import dev.pando.cli.lab.process.Await;
-import dev.pando.cli.support.Usage;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
+import dev.pando.cli.support.Usage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -202,8 +202,8 @@ final class LoadGenerator implements AutoCloseable {
             thread.interrupt();
             thread.join();
             if (!inFlight.tryAcquire(most, TIMEOUT_S, TimeUnit.SECONDS)) {
-                throw new CommandException(
-                        (most - inFlight.availablePermits()) + " operations were still in flight after " + TIMEOUT_S + " s");
+                throw new CommandException((most - inFlight.availablePermits())
+                        + " operations were still in flight after " + TIMEOUT_S + " s");
             }
             inFlight.release(most);
         } catch (InterruptedException e) {

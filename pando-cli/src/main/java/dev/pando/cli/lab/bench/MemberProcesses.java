@@ -3,15 +3,15 @@ package dev.pando.cli.lab.bench;
 import dev.pando.PandoClient;
 import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
-import dev.pando.cli.support.OwnUsage;
 import dev.pando.cli.lab.process.PlacementStrategy;
 import dev.pando.cli.lab.process.ProgramCommand;
 import dev.pando.cli.lab.process.Supervision;
-import dev.pando.cli.support.Usage;
 import dev.pando.cli.lab.process.Workspace;
 import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.OwnUsage;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.cli.support.ShutdownHook;
+import dev.pando.cli.support.Usage;
 import dev.pando.transport.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,8 +53,8 @@ final class MemberProcesses implements LoadedCluster {
             @Nullable TlsOptions tls)
             throws IOException, InterruptedException {
         PlacementStrategy placements = PlacementStrategy.onLoopback(ProgramCommand.again());
-        MemberProcesses grown =
-                new MemberProcesses(new Cluster(workspace.folder(), placements, options, library, tls), clients, workspace);
+        MemberProcesses grown = new MemberProcesses(
+                new Cluster(workspace.folder(), placements, options, library, tls), clients, workspace);
         try {
             grown.cluster.grow(count);
             return grown;

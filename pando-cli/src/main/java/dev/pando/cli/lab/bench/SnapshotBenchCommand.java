@@ -59,10 +59,18 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
             description = "Number of map entries. Default: 1000000.")
     private int entries;
 
-    @Option(names = "--payload", paramLabel = "BYTES", defaultValue = "100", description = "Size of each value. Default: 100.")
+    @Option(
+            names = "--payload",
+            paramLabel = "BYTES",
+            defaultValue = "100",
+            description = "Size of each value. Default: 100.")
     private int payload;
 
-    @Option(names = "--members", paramLabel = "N", defaultValue = "3", description = "Cluster size, 1 to 9. Default: 3.")
+    @Option(
+            names = "--members",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "Cluster size, 1 to 9. Default: 3.")
     private int members;
 
     @Option(
@@ -80,9 +88,8 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--compressible",
-            description =
-                    "Use hexadecimal digits as values, which compress to just over half. Default: incompressible"
-                            + " values.")
+            description = "Use hexadecimal digits as values, which compress to just over half. Default: incompressible"
+                    + " values.")
     private boolean compressible;
 
     public SnapshotBenchCommand(CliContext environment) {

@@ -90,9 +90,8 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--seed",
             paramLabel = "N",
             defaultValue = "1",
-            description =
-                    "Random seed for faults and client operations. Process timing varies, so a seed does not"
-                            + " reproduce a run exactly. Default: 1.")
+            description = "Random seed for faults and client operations. Process timing varies, so a seed does not"
+                    + " reproduce a run exactly. Default: 1.")
     private long seed;
 
     @Option(
@@ -137,10 +136,9 @@ public final class ChaosCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "KIND",
             converter = FaultKindConverter.class,
-            description =
-                    "Faults to inject: kill, pause, restart, membership (one member joins, one leaves), replace,"
-                            + " partition, slow, full-disk, clock-jump (needs a C compiler), authority (needs"
-                            + " --tls). Default: all supported faults.")
+            description = "Faults to inject: kill, pause, restart, membership (one member joins, one leaves), replace,"
+                    + " partition, slow, full-disk, clock-jump (needs a C compiler), authority (needs"
+                    + " --tls). Default: all supported faults.")
     private @Nullable List<FaultKind> faults;
 
     @Option(
@@ -268,8 +266,8 @@ public final class ChaosCommand implements Callable<Integer> {
                 seed, time, members, clients, workload(), keys, operationsPerSecond, kinds, reads, tuning.options());
         check(
                 settings.keptEntries() <= LogWorkload.MAX_APPENDS,
-                "--workload log supports at most " + LogWorkload.MAX_APPENDS + " appends, not "
-                        + settings.keptEntries() + ": reduce --minutes or --operations-per-second");
+                "--workload log supports at most " + LogWorkload.MAX_APPENDS + " appends, not " + settings.keptEntries()
+                        + ": reduce --minutes or --operations-per-second");
         return settings;
     }
 

@@ -75,7 +75,11 @@ final class ChaosRun {
 
     /** @param history receives one line per call */
     ChaosRun(
-            Settings settings, Cluster cluster, FaultEnvironment faultEnvironment, CliContext environment, Writer history) {
+            Settings settings,
+            Cluster cluster,
+            FaultEnvironment faultEnvironment,
+            CliContext environment,
+            Writer history) {
         this.settings = settings;
         this.cluster = cluster;
         this.faultEnvironment = faultEnvironment;
@@ -208,8 +212,8 @@ final class ChaosRun {
             try (PandoClient connection = cluster.connectTo(member)) {
                 workload.readThrough(member.toString(), number++, connection);
             } catch (RaftException e) {
-                violations.add("cannot connect to %s although all faults are healed: %s"
-                        .formatted(member, e.getMessage()));
+                violations.add(
+                        "cannot connect to %s although all faults are healed: %s".formatted(member, e.getMessage()));
             }
         }
     }

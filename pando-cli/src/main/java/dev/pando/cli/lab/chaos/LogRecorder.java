@@ -61,7 +61,9 @@ final class LogRecorder {
             long leftNs = deadlineNs - System.nanoTime();
             if (leftNs <= 0) {
                 return new ObservedLog(
-                        who, List.copyOf(entries), "the remaining entries did not arrive within " + TIMEOUT_SECONDS + " s");
+                        who,
+                        List.copyOf(entries),
+                        "the remaining entries did not arrive within " + TIMEOUT_SECONDS + " s");
             }
             TimeUnit.NANOSECONDS.timedWait(this, leftNs);
         }

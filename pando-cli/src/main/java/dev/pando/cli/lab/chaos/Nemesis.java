@@ -123,7 +123,8 @@ final class Nemesis {
         }
     }
 
-    private FaultKind inject(List<Fault> choice, Map<FaultKind, Injection> injections) throws IOException, InterruptedException {
+    private FaultKind inject(List<Fault> choice, Map<FaultKind, Injection> injections)
+            throws IOException, InterruptedException {
         Fault fault = choice.get(random.nextInt(choice.size()));
         Injection injection = fault.inject();
         injections.put(fault.kind(), injection);

@@ -58,7 +58,9 @@ final class Partition implements Fault {
         }
         Set<MemberProcess> hit = victims(shape, all, firstIsInMajority);
         return new Injection(
-                "partitioned %s (%s)".formatted(Names.of(hit), shape.name().toLowerCase(Locale.ROOT)), hit, network::heal);
+                "partitioned %s (%s)".formatted(Names.of(hit), shape.name().toLowerCase(Locale.ROOT)),
+                hit,
+                network::heal);
     }
 
     /** The shapes that apply to a cluster of this size. */

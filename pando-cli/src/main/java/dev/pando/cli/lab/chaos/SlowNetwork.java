@@ -39,8 +39,8 @@ final class SlowNetwork implements Fault {
         for (MemberProcess member : slowed) {
             network.slow(member, delay, delay.dividedBy(JITTER_PART), loss);
         }
-        String what =
-                "delayed the traffic of %s by %,d ms, with %d %% packet loss".formatted(Names.of(slowed), delay.toMillis(), loss);
+        String what = "delayed the traffic of %s by %,d ms, with %d %% packet loss"
+                .formatted(Names.of(slowed), delay.toMillis(), loss);
         return new Injection(what, Set.of(), network::heal);
     }
 }

@@ -173,7 +173,8 @@ final class Acknowledgements {
             while (!holds.getAsBoolean()) {
                 check();
                 if (leftNs <= 0) {
-                    throw new CommandException("timed out after %d s waiting until %s".formatted(limit.toSeconds(), what));
+                    throw new CommandException(
+                            "timed out after %d s waiting until %s".formatted(limit.toSeconds(), what));
                 }
                 leftNs = changed.awaitNanos(leftNs);
             }

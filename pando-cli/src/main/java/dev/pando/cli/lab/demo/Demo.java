@@ -59,7 +59,8 @@ final class Demo {
         progressLog.print("starting a %,d-member cluster, one process per member", settings.members());
         cluster.grow(settings.members());
         cluster.members().forEach(member -> progressLog.print("  %s", member));
-        progressLog.print("appending %,d lines (%,d bytes) through all members concurrently", input.lines(), input.bytes());
+        progressLog.print(
+                "appending %,d lines (%,d bytes) through all members concurrently", input.lines(), input.bytes());
         Gate gate = new Gate(settings.killFor().isZero() ? beforeKill : 0);
         try (Progress progress = Progress.of(environment, "append", Math.max(1, input.lines()), " lines", 1);
                 Senders senders = new Senders(input, clients(), gate, progress::stepTo)) {
@@ -118,7 +119,8 @@ final class Demo {
         if (settings.killFor().isZero()) {
             return;
         }
-        progressLog.print("killing members at random for %,d s", settings.killFor().toSeconds());
+        progressLog.print(
+                "killing members at random for %,d s", settings.killFor().toSeconds());
         RandomKills kills = new RandomKills(
                 cluster, new Random(settings.seed()), elapsed -> gate.openTo((long) (elapsed * beforeKill)));
         progressLog.print("killed and restarted a member %,d times", kills.run(settings.killFor()));
@@ -144,7 +146,8 @@ final class Demo {
                 ? senders.acknowledgements().awaitFirstSinceMark(STALL_TIMEOUT)
                 : firstEntryAfter(leader.term());
         Duration failover = Duration.ofNanos(answeredNs - killedNs);
-        progressLog.print("killed the leader, %s, with SIGKILL: appends resumed after %,d ms", member, failover.toMillis());
+        progressLog.print(
+                "killed the leader, %s, with SIGKILL: appends resumed after %,d ms", member, failover.toMillis());
         if (failsOver) {
             cluster.resume(member);
             progressLog.print("restarted the killed member");
@@ -164,7 +167,8 @@ final class Demo {
                 entry = entries.poll(STALL_TIMEOUT);
             }
             if (entry.isEmpty()) {
-                throw new CommandException("no new leader committed an entry within " + STALL_TIMEOUT.toSeconds() + " s");
+                throw new CommandException(
+                        "no new leader committed an entry within " + STALL_TIMEOUT.toSeconds() + " s");
             }
             return System.nanoTime();
         }

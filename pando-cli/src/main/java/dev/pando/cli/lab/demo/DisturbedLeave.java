@@ -114,7 +114,8 @@ final class DisturbedLeave {
         if (wasStillThere.get()) {
             driver.stats().undone();
         }
-        driver.progressLog().print("%s %s", leaver, wasStillThere.get() ? "left on a second attempt" : "had already left");
+        driver.progressLog()
+                .print("%s %s", leaver, wasStillThere.get() ? "left on a second attempt" : "had already left");
     }
 
     /** Whether the leaver is still a member, or its removal is not known to be committed. */

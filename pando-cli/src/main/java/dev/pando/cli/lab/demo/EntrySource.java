@@ -23,8 +23,9 @@ interface EntrySource {
                 for (long index = 1; index <= lastIndex; index++) {
                     long expected = index;
                     Entry entry = entries.poll(timeout)
-                            .orElseThrow(() -> new CommandException("the member at %s did not return entry %,d within %d s"
-                                    .formatted(address, expected, timeout.toSeconds())));
+                            .orElseThrow(
+                                    () -> new CommandException("the member at %s did not return entry %,d within %d s"
+                                            .formatted(address, expected, timeout.toSeconds())));
                     if (entry.index() != expected) {
                         throw new CommandException("the member at %s returned entry %,d instead of entry %,d"
                                 .formatted(address, entry.index(), expected));

@@ -62,8 +62,8 @@ final class ReadBack {
     private long sessionAt(PandoClient client, long index) {
         try (Listener entries = client.tail(index, true)) {
             return entries.poll(timeout)
-                    .orElseThrow(() ->
-                            new CommandException("cannot read entry %,d, although it was acknowledged".formatted(index)))
+                    .orElseThrow(() -> new CommandException(
+                            "cannot read entry %,d, although it was acknowledged".formatted(index)))
                     .session();
         }
     }

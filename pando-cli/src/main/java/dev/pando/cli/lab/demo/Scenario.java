@@ -64,8 +64,8 @@ enum Scenario {
             return Arrays.stream(values())
                     .filter(scenario -> scenario.label.equals(text))
                     .findFirst()
-                    .orElseThrow(
-                            () -> new TypeConversionException("unknown scenario '" + text + "'; expected one of: " + labels()));
+                    .orElseThrow(() -> new TypeConversionException(
+                            "unknown scenario '" + text + "'; expected one of: " + labels()));
         }
     }
 }

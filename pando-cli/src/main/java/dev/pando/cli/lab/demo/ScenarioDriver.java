@@ -64,7 +64,8 @@ final class ScenarioDriver {
         List<MemberProcess> joined = cluster.join(count);
         joined.forEach(member -> stats.joined(member.startupTime()));
         Times times = new Times(joined.stream().map(MemberProcess::startupTime).toList());
-        progressLog.print("%,d joined; the slowest took %s, including process startup", count, Report.ms(times.longest()));
+        progressLog.print(
+                "%,d joined; the slowest took %s, including process startup", count, Report.ms(times.longest()));
     }
 
     /** Makes the member leave, waits for it to exit and deletes its data, which is no longer usable. */
@@ -98,7 +99,8 @@ final class ScenarioDriver {
         member.close();
         int exitCode = member.awaitExit(limit);
         if (exitCode != 0) {
-            throw member.failure(exitCode < 0 ? "did not shut down within " + limit.toSeconds() + " s" : "failed during shutdown");
+            throw member.failure(
+                    exitCode < 0 ? "did not shut down within " + limit.toSeconds() + " s" : "failed during shutdown");
         }
         stats.closed();
     }

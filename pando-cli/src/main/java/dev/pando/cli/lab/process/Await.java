@@ -32,7 +32,8 @@ public final class Await {
         Optional<T> found = poll.poll();
         while (found.isEmpty()) {
             if (System.nanoTime() - startNs > limit.toNanos()) {
-                throw new CommandException("timed out after %d s waiting until %s".formatted(limit.toSeconds(), what.get()));
+                throw new CommandException(
+                        "timed out after %d s waiting until %s".formatted(limit.toSeconds(), what.get()));
             }
             Thread.sleep(POLL_MS);
             found = poll.poll();

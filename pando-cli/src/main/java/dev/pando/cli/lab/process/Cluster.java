@@ -51,7 +51,11 @@ public final class Cluster implements AutoCloseable {
 
     /** @param tls the clients' TLS options, or null for plaintext; members get theirs on the command line */
     public Cluster(
-            Path folder, PlacementStrategy placements, List<String> tuning, PandoFacade library, @Nullable TlsOptions tls) {
+            Path folder,
+            PlacementStrategy placements,
+            List<String> tuning,
+            PandoFacade library,
+            @Nullable TlsOptions tls) {
         this.folder = folder;
         this.placements = placements;
         this.tuning = List.copyOf(tuning);

@@ -1,10 +1,9 @@
 package dev.pando.cli.lab.process;
 
-import dev.pando.cli.support.Usage;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.Usage;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;

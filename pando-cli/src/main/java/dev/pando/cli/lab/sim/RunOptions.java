@@ -54,8 +54,7 @@ final class RunOptions {
     @Option(
             names = "--operations-per-second",
             paramLabel = "N",
-            description =
-                    "Maximum total client operations per virtual second. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum total client operations per virtual second. Default: ${DEFAULT-VALUE}.")
     private int operationsPerSecond = SimulationOptions.DEFAULT.maxOperationsPerSecond();
 
     @Option(
@@ -67,11 +66,7 @@ final class RunOptions {
                     + " all.")
     private List<String> faults = List.of(ALL);
 
-    @Option(
-            names = "--without",
-            split = ",",
-            paramLabel = "KIND",
-            description = "Fault kinds to exclude.")
+    @Option(names = "--without", split = ",", paramLabel = "KIND", description = "Fault kinds to exclude.")
     private List<String> without = List.of();
 
     @Option(
@@ -115,7 +110,8 @@ final class RunOptions {
             return Arrays.stream(LogUse.values())
                     .filter(use -> Replay.nameOf(use).equals(text))
                     .findFirst()
-                    .orElseThrow(() -> new TypeConversionException("'" + text + "' is invalid; expected any, machines or raw"));
+                    .orElseThrow(() ->
+                            new TypeConversionException("'" + text + "' is invalid; expected any, machines or raw"));
         }
     }
 

@@ -24,15 +24,18 @@ final class SeedOptions {
             description = "Number of consecutive seeds to run. Default: 100, or 1 if --seed is given.")
     private @Nullable Long seeds;
 
-    @Option(names = "--seed", paramLabel = "S", description = "First seed; on its own, the only seed to run. Default: 1.")
+    @Option(
+            names = "--seed",
+            paramLabel = "S",
+            description = "First seed; on its own, the only seed to run. Default: 1.")
     private @Nullable Long seed;
 
     @Option(
             names = "--minutes",
             paramLabel = "M",
             converter = DecimalConverter.class,
-            description = "Keep running seeds for this many minutes of real time, such as 10 or 0.5. Overrides"
-                    + " --seeds.")
+            description =
+                    "Keep running seeds for this many minutes of real time, such as 10 or 0.5. Overrides" + " --seeds.")
     private @Nullable BigDecimal minutes;
 
     /** Returns the selected seeds. An invalid value is a usage error. */

@@ -91,7 +91,9 @@ public final class SimCommand implements Callable<Integer> {
         SeedRange range = seeds.range();
         SimulationOptions options = run.options();
         check(threads >= 1 && threads <= MAX_THREADS, "--threads must be 1 to " + MAX_THREADS + ", not " + threads);
-        check(range.isOne() || !run.isOfOneSeed(), "--only-faults requires a single seed: use --seed without --seeds or --minutes");
+        check(
+                range.isOne() || !run.isOfOneSeed(),
+                "--only-faults requires a single seed: use --seed without --seeds or --minutes");
         Optional<TraceFile> traceFile = traceFile(range);
         quietMembers();
         Campaign campaign = new Campaign(

@@ -2,8 +2,8 @@ package dev.pando.cli.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.cli.support.Usage;
 import dev.pando.cli.output.Json;
+import dev.pando.cli.support.Usage;
 import java.util.stream.DoubleStream;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;

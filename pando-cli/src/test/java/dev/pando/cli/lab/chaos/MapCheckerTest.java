@@ -117,7 +117,8 @@ final class MapCheckerTest {
         unknown(Kind.PUT, 0, 10, NOTHING, 2);
         read(20, 30, 2, 101);
 
-        assertThat(MapChecker.of(calls).violations()).containsExactly("version 101 of key k was reported for two values, 1 and 2");
+        assertThat(MapChecker.of(calls).violations())
+                .containsExactly("version 101 of key k was reported for two values, 1 and 2");
     }
 
     @Test

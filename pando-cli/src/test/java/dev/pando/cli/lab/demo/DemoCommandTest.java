@@ -74,6 +74,7 @@ final class DemoCommandTest {
     void aScenarioNeedsALineToAppend() {
         assertThat(cli.run("demo", "--scenario", "replace", "--lines", "0")).isEqualTo(1);
 
-        assertThat(cli.err()).isEqualTo("pando demo: the input is empty; this scenario needs at least one line to append\n");
+        assertThat(cli.err())
+                .isEqualTo("pando demo: the input is empty; this scenario needs at least one line to append\n");
     }
 }

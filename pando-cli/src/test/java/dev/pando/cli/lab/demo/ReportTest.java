@@ -79,7 +79,8 @@ final class ReportTest {
         assertThat(report(new Difference(1, 2, 3, 4000), false).failureSummary())
                 .isEqualTo("1 entries are missing, 4,000 out of order, 3 repeated, 2 were never sent; the members' logs"
                         + " differ from each other");
-        assertThat(report(new Difference(1, 0, 0, 0), true).failureSummary()).endsWith("; the members' logs are identical");
+        assertThat(report(new Difference(1, 0, 0, 0), true).failureSummary())
+                .endsWith("; the members' logs are identical");
     }
 
     @Test

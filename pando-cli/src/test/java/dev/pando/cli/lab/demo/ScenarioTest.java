@@ -85,10 +85,11 @@ final class ScenarioTest {
             assertThatThrownBy(run::run)
                     .isInstanceOf(CommandException.class)
                     .message()
-                    .matches("grow-shrink with seed 7, round 1: timed out after 0 s waiting until the members are exactly"
-                            + " \\[member 1 \\(1a2b3c4d, 127.0.0.1:4711\\), member 2 \\(1a2b3c4d, 127.0.0.1:4711\\)\\],"
-                            + " all voters with the first \\d+ entries; the leader reports 1a2b3c4d leader ok up to \\d+,"
-                            + " 5e6f7a8b voter unreachable up to -1");
+                    .matches(
+                            "grow-shrink with seed 7, round 1: timed out after 0 s waiting until the members are exactly"
+                                    + " \\[member 1 \\(1a2b3c4d, 127.0.0.1:4711\\), member 2 \\(1a2b3c4d, 127.0.0.1:4711\\)\\],"
+                                    + " all voters with the first \\d+ entries; the leader reports 1a2b3c4d leader ok up to \\d+,"
+                                    + " 5e6f7a8b voter unreachable up to -1");
         }
     }
 

@@ -1,11 +1,10 @@
 package dev.pando.cli.lab.process;
 
-import dev.pando.cli.support.Usage;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.Usage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +65,8 @@ final class MemberProcessTest {
 
         assertThatThrownBy(() -> member.usage())
                 .isInstanceOf(CommandException.class)
-                .hasMessage("member 7 did not report its resource usage: pando start: Port 10240 is in use; give another.");
+                .hasMessage(
+                        "member 7 did not report its resource usage: pando start: Port 10240 is in use; give another.");
     }
 
     @Test

@@ -317,7 +317,8 @@ final class SimCommandTest {
 
     @Test
     void aFaultThatDoesNotExistListsThoseThatDo() {
-        assertRefused("--faults crash,crush", "--faults: unknown fault 'crush'; expected one of: crash, crash-in-write,");
+        assertRefused(
+                "--faults crash,crush", "--faults: unknown fault 'crush'; expected one of: crash, crash-in-write,");
         assertRefused("--faults crash,none", "unknown fault 'none'");
         assertRefused("--without CRASH", "--without: unknown fault 'CRASH'; expected one of: ");
         assertThat(cli.err())

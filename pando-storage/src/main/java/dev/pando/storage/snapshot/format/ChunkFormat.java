@@ -74,7 +74,11 @@ public final class ChunkFormat {
      * chunk number, which fixes the chunk's position.
      */
     static int crc(ByteBuffer in, int at, int length, long id) {
-        return new Checksum().add(id).add(in, at, CRC_AT).add(in, at + HEAD_BYTES, length).value();
+        return new Checksum()
+                .add(id)
+                .add(in, at, CRC_AT)
+                .add(in, at + HEAD_BYTES, length)
+                .value();
     }
 
     /** Starts the checksum of the whole content with the header's checksum, which ties the end marker to one header. */

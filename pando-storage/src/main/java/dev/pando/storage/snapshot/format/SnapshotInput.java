@@ -80,7 +80,11 @@ public final class SnapshotInput implements AutoCloseable {
                 }
             }
         } catch (CorruptLogException e) {
-            notices.warn("The partial snapshot {} is corrupt at offset {}: {} The transfer resumes from that offset.", path, position, e.what());
+            notices.warn(
+                    "The partial snapshot {} is corrupt at offset {}: {} The transfer resumes from that offset.",
+                    path,
+                    position,
+                    e.what());
         }
         return position;
     }
@@ -170,7 +174,8 @@ public final class SnapshotInput implements AutoCloseable {
                                     end, 0, head.length(), found.header().id());
         }
         if (!whole) {
-            throw new CorruptLogException(path, Math.max(0, at), 0, "the end marker is missing: the file is truncated.");
+            throw new CorruptLogException(
+                    path, Math.max(0, at), 0, "the end marker is missing: the file is truncated.");
         }
     }
 

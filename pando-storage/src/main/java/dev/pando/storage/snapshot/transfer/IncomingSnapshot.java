@@ -244,8 +244,7 @@ public final class IncomingSnapshot {
 
     private StorageException fail(IOException cause) {
         StorageException first = new StorageException(
-                "Writing " + path + " failed: " + cause + ". The snapshot will be fetched again.",
-                cause);
+                "Writing " + path + " failed: " + cause + ". The snapshot will be fetched again.", cause);
         failure = first;
         return first;
     }
@@ -254,9 +253,8 @@ public final class IncomingSnapshot {
     public synchronized SnapshotPoint complete() throws IOException {
         checkUsable();
         if (received < snapshot.fileBytes()) {
-            throw new IllegalStateException(
-                    "The snapshot is incomplete: only " + received + " of " + snapshot.fileBytes()
-                            + " bytes have been received.");
+            throw new IllegalStateException("The snapshot is incomplete: only " + received + " of "
+                    + snapshot.fileBytes() + " bytes have been received.");
         }
         if (complete) {
             return snapshot.point();
@@ -285,7 +283,8 @@ public final class IncomingSnapshot {
     private void check() throws IOException {
         SnapshotHeader.Found found = SnapshotHeader.read(file, path, header.group());
         if (!found.header().equals(header)) {
-            throw new CorruptLogException(path, 0, 0, "the received snapshot is not the one that the sender announced.");
+            throw new CorruptLogException(
+                    path, 0, 0, "the received snapshot is not the one that the sender announced.");
         }
         try (SnapshotInput input = new SnapshotInput(file, path, found, snapshot.fileBytes())) {
             while (input.next() != null) {

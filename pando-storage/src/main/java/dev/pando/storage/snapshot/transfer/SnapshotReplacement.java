@@ -92,7 +92,8 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
     private void check() throws IOException {
         SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
         if (found.header().id() != snapshot.id() || !found.header().point().equals(snapshot.point())) {
-            throw new CorruptLogException(path, 0, 0, "the received snapshot is not the one that the sender announced.");
+            throw new CorruptLogException(
+                    path, 0, 0, "the received snapshot is not the one that the sender announced.");
         }
         try (SnapshotInput input = new SnapshotInput(file, path, found, snapshot.fileBytes())) {
             while (input.next() != null) {

@@ -59,7 +59,9 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
             int length = FrameHeader.recordLength(window, at, i);
             if (length < LogEntry.HEADER_BYTES || length > header.length() - next) {
                 throw new BadFrameException(
-                        offset, header.firstIndex() + i, "the record lengths in the frame's directory do not match the frame's length.");
+                        offset,
+                        header.firstIndex() + i,
+                        "the record lengths in the frame's directory do not match the frame's length.");
             }
             next += length;
         }
@@ -84,9 +86,7 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
                 && entry.term() == header.term();
         if (!right) {
             throw new BadFrameException(
-                    offset + position,
-                    index,
-                    "the record does not match the frame's directory: " + entry + ".");
+                    offset + position, index, "the record does not match the frame's directory: " + entry + ".");
         }
         return entry;
     }

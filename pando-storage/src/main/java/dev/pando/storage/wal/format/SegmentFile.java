@@ -261,8 +261,8 @@ public final class SegmentFile implements Disk.File {
 
         @Override
         public void write(ByteBuffer source, long position) {
-            throw new IllegalStateException(path
-                    + " is lost and cannot be written; it must be replaced by a new file.");
+            throw new IllegalStateException(
+                    path + " is lost and cannot be written; it must be replaced by a new file.");
         }
 
         @Override

@@ -287,7 +287,8 @@ public record SegmentHeader(
     private static void checkNotNewerFormat(int format, ByteBuffer damaged, Path path) throws UnknownFormatException {
         boolean isThisOne = damaged.getInt(CRC_AT) == crcOf(damaged.putInt(FORMAT_AT, FORMAT));
         if (Integer.compareUnsigned(format, FORMAT) > 0 && !isThisOne) {
-            throw new UnknownFormatException(path, Integer.toUnsignedString(format) + " (and a corrupt header)", FORMAT);
+            throw new UnknownFormatException(
+                    path, Integer.toUnsignedString(format) + " (and a corrupt header)", FORMAT);
         }
     }
 
@@ -330,7 +331,7 @@ public record SegmentHeader(
         if (sequence != expectedSequence) {
             throw new StorageException(
                     ("%s contains segment %016x, which does not match its name: the file was renamed or"
-                            + " misplaced.")
+                                    + " misplaced.")
                             .formatted(path, sequence));
         }
     }

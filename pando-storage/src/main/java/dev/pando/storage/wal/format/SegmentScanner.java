@@ -232,8 +232,9 @@ public final class SegmentScanner {
         boolean commits = header.commitIndex() <= header.lastIndexAfter();
         if (!fits || !commits || header.syncMark() > frame.offset()) {
             throw new BadFrameException(
-                    frame.offset(), 0, "the frame is inconsistent with the log, whose last index is " + end.index()
-                            + ".");
+                    frame.offset(),
+                    0,
+                    "the frame is inconsistent with the log, whose last index is " + end.index() + ".");
         }
     }
 

@@ -150,7 +150,8 @@ public final class VoteFile implements AutoCloseable {
                 .orElseThrow(() -> new LostVoteException(path, "no copy of the term and vote is intact."));
         if (valid.stream().allMatch(version -> (version.number() - newest.number()) % SLOTS == 0)) {
             throw new LostVoteException(
-                    path, "both copies of one of the vote file's two slots are corrupt, and that slot may"
+                    path,
+                    "both copies of one of the vote file's two slots are corrupt, and that slot may"
                             + " have held the latest term and vote.");
         }
         return new Copies(newest, BLOCKS - valid.size());
@@ -214,9 +215,8 @@ public final class VoteFile implements AutoCloseable {
      */
     public void save(HardState state, LogPosition log) throws IOException {
         if (isBehind(state)) {
-            throw new IllegalArgumentException(
-                    "The term must not decrease, nor the vote change within a term: from " + current.state() + " to "
-                            + state);
+            throw new IllegalArgumentException("The term must not decrease, nor the vote change within a term: from "
+                    + current.state() + " to " + state);
         }
         write(state, log);
     }

@@ -191,7 +191,8 @@ public final class LogRecovery {
             headers.addFirst(found);
             long before = found.header().predecessor().sequence();
             if (before >= sequence) {
-                throw inconsistentSegments(sequence, found.header(), "this segment names a predecessor that is not older than itself.");
+                throw inconsistentSegments(
+                        sequence, found.header(), "this segment names a predecessor that is not older than itself.");
             }
             sequence = before;
         }
@@ -259,7 +260,8 @@ public final class LogRecovery {
             if (end < found.length()
                     || end > found.header().segmentBytes()
                     || next.firstIndex() <= found.header().firstIndex()) {
-                throw inconsistentSegments(found.header().sequence(), found.header(), "the next segment does not continue this one.");
+                throw inconsistentSegments(
+                        found.header().sequence(), found.header(), "the next segment does not continue this one.");
             }
             sealed.add(new SealedSegment(
                     path,
@@ -328,7 +330,8 @@ public final class LogRecovery {
             FrameCursor cursor = new FrameCursor(file, key, place.offset(), end, CONFIGURATION_WINDOW_BYTES);
             List<LogEntry> entries = cursor.next().entries(place.index(), place.index());
             if (entries.isEmpty()) {
-                throw new BadFrameException(place.offset(), place.index(), "the entry was not found at its indexed offset.");
+                throw new BadFrameException(
+                        place.offset(), place.index(), "the entry was not found at its indexed offset.");
             }
             return entries.get(0);
         } catch (BadFrameException e) {

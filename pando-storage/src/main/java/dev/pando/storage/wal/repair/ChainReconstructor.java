@@ -258,8 +258,8 @@ final class ChainReconstructor {
         long size = file.size();
         boolean isUsual = size == options.segmentBytes()
                 || segments.values().stream()
-                        .anyMatch(
-                                other -> other.isHeaderIntact() && other.header().segmentBytes() == size);
+                        .anyMatch(other ->
+                                other.isHeaderIntact() && other.header().segmentBytes() == size);
         return isUsual ? size : SalvagedSegment.inBlocks(size + 1);
     }
 

@@ -224,7 +224,8 @@ final class CorruptionMap {
     /** Returns the log's last index; {@link LogRepair#UNKNOWN} if the end of the log is corrupt. */
     long endIndex() {
         List<CorruptRange> ranges = newest().result().ranges();
-        boolean endsInCorruption = !ranges.isEmpty() && ranges.get(ranges.size() - 1).lastIndex() == LogRepair.UNKNOWN;
+        boolean endsInCorruption =
+                !ranges.isEmpty() && ranges.get(ranges.size() - 1).lastIndex() == LogRepair.UNKNOWN;
         return endsInCorruption
                 ? LogRepair.UNKNOWN
                 : newest().result().index().end().index();

@@ -75,8 +75,7 @@ public final class CorruptionScanner {
                     segment.path(),
                     segment.end(),
                     0,
-                    "the segment's last frame does not match the checksum recorded in the next"
-                            + " segment's header.");
+                    "the segment's last frame does not match the checksum recorded in the next" + " segment's header.");
         }
         return scanner.result();
     }

@@ -99,7 +99,8 @@ public final class OfflineLogRepair implements LogRepair {
             CorruptionMap examined = examined(vote.log());
             for (CorruptionMap.Part part :
                     examined.parts()) { // entries acknowledged in a later term must not be replaced
-                vote.checkNotBehindLog(part.result().index().end().term(), part.result().voteVersion());
+                vote.checkNotBehindLog(
+                        part.result().index().end().term(), part.result().voteVersion());
             }
             vote.checkNotBehindLog(examined.snapshot().term(), 0);
             term = vote.state().term();
@@ -144,8 +145,9 @@ public final class OfflineLogRepair implements LogRepair {
                 return null;
             }
             CorruptRange range = damaged.range();
-            boolean isRepaired = (range instanceof CorruptRange.LostFrames frames && repairLocally(damaged.at(), frames))
-                    || (range.lastIndex() <= log.snapshot().index() && beginAfterSnapshot());
+            boolean isRepaired =
+                    (range instanceof CorruptRange.LostFrames frames && repairLocally(damaged.at(), frames))
+                            || (range.lastIndex() <= log.snapshot().index() && beginAfterSnapshot());
             if (!isRepaired) {
                 return new Missing(
                         firstRequested(range),
@@ -303,8 +305,9 @@ public final class OfflineLogRepair implements LogRepair {
     @Override
     public boolean replaceInPart(long firstIndex, long termBefore, List<LogEntry> entries) throws IOException {
         if (damaged().range().lastIndex() != UNKNOWN) {
-            throw new IllegalStateException("A partial replacement is not allowed here: the entries after the corrupt range would be"
-                    + " lost.");
+            throw new IllegalStateException(
+                    "A partial replacement is not allowed here: the entries after the corrupt range would be"
+                            + " lost.");
         }
         return replace(firstIndex, termBefore, entries, true);
     }
@@ -440,8 +443,11 @@ public final class OfflineLogRepair implements LogRepair {
         VoteFile.Version version = new VoteFile.Version(seen + 1, new HardState(restored, self), durable);
         VoteFile.create(disk, groupFolder, group, version).close();
         options.notices()
-                .info("{}: recreated the lost vote file. This member will grant no votes up to and including"
-                        + " term {}.", groupFolder, restored);
+                .info(
+                        "{}: recreated the lost vote file. This member will grant no votes up to and including"
+                                + " term {}.",
+                        groupFolder,
+                        restored);
         term = restored;
         progress++;
     }

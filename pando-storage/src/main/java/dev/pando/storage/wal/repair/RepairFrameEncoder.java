@@ -110,7 +110,8 @@ final class RepairFrameEncoder {
 
     private static boolean fits(List<LogEntry> frame, LogEntry entry) {
         return entry.term() == frame.get(0).term()
-                && lengthOf(frame) + FrameHeader.DIRECTORY_ENTRY_BYTES + entry.length() <= FrameHeader.MAX_REPAIR_FRAME_BYTES;
+                && lengthOf(frame) + FrameHeader.DIRECTORY_ENTRY_BYTES + entry.length()
+                        <= FrameHeader.MAX_REPAIR_FRAME_BYTES;
     }
 
     private static int lengthOf(List<LogEntry> entries) {

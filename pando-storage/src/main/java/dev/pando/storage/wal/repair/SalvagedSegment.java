@@ -78,7 +78,8 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
      * @param configuration the latest configuration before the segment
      * @param unreadableBlocks the blocks that were unreadable during the scan
      */
-    void restore(Disk disk, @Nullable LogEntry configuration, List<Long> unreadableBlocks, Notices notices) throws IOException {
+    void restore(Disk disk, @Nullable LogEntry configuration, List<Long> unreadableBlocks, Notices notices)
+            throws IOException {
         try (SegmentFile file = open(disk)) {
             file.lengthen();
             file.overwriteUnreadable(unreadableBlocks);

@@ -159,7 +159,10 @@ public final class SealedSegmentRepair implements LiveRepair {
         }
         if (ranges.get(0).offset() == repairedAt) {
             throw new CorruptLogException(
-                    path, repairedAt, ranges.get(0).firstIndex(), "the data is corrupt again after being repaired: the disk does not retain writes"
+                    path,
+                    repairedAt,
+                    ranges.get(0).firstIndex(),
+                    "the data is corrupt again after being repaired: the disk does not retain writes"
                             + " at this offset.");
         }
         if (ranges.get(0) instanceof CorruptRange.LostFrames frames) {

@@ -187,7 +187,10 @@ public final class LogReader {
         }
         if (count == 0) {
             throw new CorruptLogException(
-                    segment.path(), span.offset(), found.get(0).index(), "this entry was overwritten, and the entry that replaced it is lost.");
+                    segment.path(),
+                    span.offset(),
+                    found.get(0).index(),
+                    "this entry was overwritten, and the entry that replaced it is lost.");
         }
         return found.subList(0, count);
     }

@@ -149,8 +149,7 @@ public final class SealedSegmentCache implements AutoCloseable {
                     segment.path(),
                     segment.end(),
                     0,
-                    "the segment's last frame does not match the checksum recorded in the next"
-                            + " segment's header.");
+                    "the segment's last frame does not match the checksum recorded in the next" + " segment's header.");
         }
         return result.index();
     }
@@ -161,7 +160,9 @@ public final class SealedSegmentCache implements AutoCloseable {
             IndexFile.write(disk, segment, index);
         } catch (IOException e) {
             notices.info(
-                    "Could not write the index file {}: {}. It will be rebuilt when needed.", segment.indexFile(), e.toString());
+                    "Could not write the index file {}: {}. It will be rebuilt when needed.",
+                    segment.indexFile(),
+                    e.toString());
         }
     }
 }

@@ -143,7 +143,11 @@ public final class LogScrubber implements Scrub {
                 throw new CorruptLogException(segment.path(), problem.offset(), problem.index(), problem.what());
             }
             if (end == segment.end() && scan.lastCrc() != segment.lastCrc()) {
-                throw new CorruptLogException(segment.path(), end, 0, "the segment's last frame does not match the checksum that the log has recorded for it.");
+                throw new CorruptLogException(
+                        segment.path(),
+                        end,
+                        0,
+                        "the segment's last frame does not match the checksum that the log has recorded for it.");
             }
         }
 

@@ -111,7 +111,11 @@ public final class LogVerifier {
         newest.isNewest(durable.within(newest.sequence()));
         if (durable.sequence() > newest.sequence()) {
             Path path = SegmentNames.log(log, durable.sequence());
-            joins.add(Finding.damage(path, 0, 0, "the file is missing, although the vote file records that the log reached this segment."));
+            joins.add(Finding.damage(
+                    path,
+                    0,
+                    0,
+                    "the file is missing, although the vote file records that the log reached this segment."));
         }
         @Nullable SegmentVerifier next = newest;
         while (next != null) {
@@ -136,7 +140,11 @@ public final class LogVerifier {
         if (found == null && !isCovered) {
             Path path = SegmentNames.log(log, Math.max(1, sequence));
             joins.add(Finding.damage(
-                    path, 0, 0, "the file is missing, although %s names it as its predecessor.".formatted(fileName(segment.path()))));
+                    path,
+                    0,
+                    0,
+                    "the file is missing, although %s names it as its predecessor."
+                            .formatted(fileName(segment.path()))));
             var lower = segments.lowerEntry(segment.sequence());
             return lower == null ? null : lower.getValue();
         }
@@ -155,8 +163,7 @@ public final class LogVerifier {
                     segment.path(),
                     Math.min(known.end(), segment.end()),
                     Math.min(segment.lastIndex() + 1, header.before().index()),
-                    ("the segment ends at offset %d with entry %d, but it ended at offset %d when %s"
-                            + " was created.")
+                    ("the segment ends at offset %d with entry %d, but it ended at offset %d when %s" + " was created.")
                             .formatted(segment.end(), segment.lastIndex(), known.end(), fileName(next.path()))));
         }
     }
@@ -169,7 +176,8 @@ public final class LogVerifier {
             List<Finding> findings = new ArrayList<>(segment.findings());
             boolean isLive = live.contains(segment);
             if (!isLive) {
-                findings = List.of(Finding.note(segment.path(), 0, 0, "the segment is no longer part of the log; the next start deletes it."));
+                findings = List.of(Finding.note(
+                        segment.path(), 0, 0, "the segment is no longer part of the log; the next start deletes it."));
             }
             joins.stream().filter(join -> join.file().equals(segment.path())).forEach(findings::add);
             files.add(new SurveyedFile(segment.path(), segment.bytes(), holds(segment, isLive), findings));

@@ -341,9 +341,8 @@ public final class SegmentVerifier {
     }
 
     private String torn() {
-        String text =
-                "this appears to be a write interrupted by a crash. The next start discards it and"
-                        + " continues after entry " + lastIndex + ".";
+        String text = "this appears to be a write interrupted by a crash. The next start discards it and"
+                + " continues after entry " + lastIndex + ".";
         if (tornLastIndex > lastIndex) {
             text += " It contained entries up to " + tornLastIndex + ".";
         }

@@ -163,8 +163,8 @@ public record BatchPlan(
         private void follow(EntryRun run) {
             LogEntry entry = run.first();
             if (entry.index() != lastIndex + 1) {
-                throw new IllegalArgumentException("Entry " + entry.index()
-                        + " does not directly follow the last entry, " + lastIndex + ".");
+                throw new IllegalArgumentException(
+                        "Entry " + entry.index() + " does not directly follow the last entry, " + lastIndex + ".");
             }
             if (entry.term() < lastTerm || entry.term() > term) {
                 throw new IllegalArgumentException("Entry " + entry.index() + " has term " + entry.term()

@@ -109,7 +109,8 @@ public final class BatchWriter {
             this.batch = batch;
             this.steps = steps;
             this.reserved = reserved;
-            this.endAfterCut = batch.truncateFrom() > 0 ? endAt(batch.truncateFrom() - 1) : end; // unused with a restart
+            this.endAfterCut =
+                    batch.truncateFrom() > 0 ? endAt(batch.truncateFrom() - 1) : end; // unused with a restart
         }
 
         /**
@@ -207,8 +208,10 @@ public final class BatchWriter {
                 throw e;
             }
             options.notices()
-                    .warn("{} Writing this batch to the reserved space, because it contains no application"
-                            + " entries.", e.getMessage());
+                    .warn(
+                            "{} Writing this batch to the reserved space, because it contains no application"
+                                    + " entries.",
+                            e.getMessage());
             return new Prepared(batch, withReserve, new ArrayDeque<>());
         }
     }

@@ -153,7 +153,8 @@ public final class SegmentPreallocator implements AutoCloseable {
             spare = make(options.segmentBytes());
         } catch (DiskFullException e) {
             recordDiskFull(options.segmentBytes());
-            options.notices().warn("Not enough disk space to preallocate the next segment of {}: {}", directory, e.toString());
+            options.notices()
+                    .warn("Not enough disk space to preallocate the next segment of {}: {}", directory, e.toString());
         } catch (IOException e) {
             failed = e;
         } catch (RuntimeException | Error e) {
@@ -236,7 +237,11 @@ public final class SegmentPreallocator implements AutoCloseable {
             }
         } catch (DiskFullException e) {
             options.notices()
-                    .warn("Not enough disk space to preallocate more than {} bytes of a segment of {}: {}", at, directory, e.toString());
+                    .warn(
+                            "Not enough disk space to preallocate more than {} bytes of a segment of {}: {}",
+                            at,
+                            directory,
+                            e.toString());
         }
         try {
             file.sync();

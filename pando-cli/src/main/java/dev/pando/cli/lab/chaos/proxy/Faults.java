@@ -38,8 +38,8 @@ final class Faults {
     /** @throws IllegalArgumentException if a duration is negative or the percentage is not 0 to 100 */
     void delay(Duration delay, Duration jitter, int lossPercent) {
         if (delay.isNegative() || jitter.isNegative() || lossPercent < 0 || lossPercent > 100) {
-            throw new IllegalArgumentException("Invalid delay %s, jitter %s or loss percentage %d."
-                    .formatted(delay, jitter, lossPercent));
+            throw new IllegalArgumentException(
+                    "Invalid delay %s, jitter %s or loss percentage %d.".formatted(delay, jitter, lossPercent));
         }
         delayNs = delay.toNanos();
         jitterNs = jitter.toNanos();

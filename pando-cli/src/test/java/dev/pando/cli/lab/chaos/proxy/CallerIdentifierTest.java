@@ -44,7 +44,8 @@ final class CallerIdentifierTest {
 
     @Test
     void whatIsNoGreetingIsAClientsAtOnce() {
-        assertThat(CallerIdentifier.caller("GET / HTTP/1.1\r\n".getBytes(US_ASCII))).contains(Caller.CLIENT);
+        assertThat(CallerIdentifier.caller("GET / HTTP/1.1\r\n".getBytes(US_ASCII)))
+                .contains(Caller.CLIENT);
         assertThat(CallerIdentifier.caller("P!".getBytes(US_ASCII))).contains(Caller.CLIENT);
     }
 
