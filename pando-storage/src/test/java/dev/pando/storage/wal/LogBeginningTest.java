@@ -124,7 +124,7 @@ class LogBeginningTest {
         MemoryDisk disk = disk();
         assertThatThrownBy(() -> SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options(), false))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("vote is missing");
+                .hasMessageContaining("the term and vote, is missing");
     }
 
     @Test
