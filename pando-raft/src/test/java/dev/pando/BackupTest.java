@@ -118,7 +118,7 @@ final class BackupTest {
         restored.close();
         assertThatThrownBy(() -> options("2").restore(":0", file))
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContaining("There is a member's data in " + dir.resolve("2") + " already");
+                .hasMessageContaining("The directory " + dir.resolve("2") + " already contains a member's data");
     }
 
     private void assertRefused(Path file) {

@@ -82,7 +82,7 @@ final class ClientSessionTest {
 
             assertThatThrownBy(() -> session.append(1, payloads("first")).join())
                     .hasCauseInstanceOf(OutcomeUnknownException.class)
-                    .hasMessageContaining("It has taken effect, once");
+                    .hasMessageContaining("The request took effect exactly once");
         }
     }
 
@@ -96,9 +96,9 @@ final class ClientSessionTest {
             assertThatThrownBy(
                             () -> unknown.append(1, payloads("more than ten")).join())
                     .hasCauseInstanceOf(EntryTooLargeException.class);
-            assertThatThrownBy(() -> unknown.append(0, payloads("x"))).hasMessageContaining("begin with 1");
+            assertThatThrownBy(() -> unknown.append(0, payloads("x"))).hasMessageContaining("start at 1");
             assertThatThrownBy(() -> unknown.append(1, List.of())).hasMessageContaining("1 to 1024");
-            assertThatThrownBy(() -> member.clientSession("x")).hasMessageContaining("is no session");
+            assertThatThrownBy(() -> member.clientSession("x")).hasMessageContaining("is not a valid session id");
         }
     }
 

@@ -165,7 +165,7 @@ final class DamagedLogTest {
             String address = addresses.get(i);
             assertThatThrownBy(() -> options.resume(address))
                     .isInstanceOf(InvalidDataException.class)
-                    .hasMessageContaining("ount or restore the directory as it was");
+                    .hasMessageContaining("ount or restore the original data directory");
         }
         for (int i = 0; i < 2; i++) {
             Files.deleteIfExists(logs.get(i));
@@ -211,7 +211,7 @@ final class DamagedLogTest {
             assertThatThrownBy(start::join)
                     .hasCauseInstanceOf(InvalidDataException.class)
                     .hasMessageContaining(".log is damaged at offset")
-                    .hasMessageContaining("brought nothing new for 1500 ms");
+                    .hasMessageContaining("made no progress for 1500 ms");
         }
     }
 
@@ -244,8 +244,8 @@ final class DamagedLogTest {
             RaftOptions options = options(2).joinTimeout(Duration.ofMillis(700));
             assertThatThrownBy(() -> options.resume(addresses.get(2)))
                     .isInstanceOf(InvalidDataException.class)
-                    .hasMessageContaining("Within 700 ms these did not answer: "
-                            + ids.get(0).brief() + " at " + addresses.get(0) + ". Start it again")
+                    .hasMessageContaining("These members did not respond within 700 ms: "
+                            + ids.get(0).brief() + " at " + addresses.get(0) + ". Start this member again")
                     .message()
                     .doesNotContain(second.self().id().brief());
         }
@@ -275,7 +275,7 @@ final class DamagedLogTest {
             assertThat(GrowingTest.read(second, ENTRIES)).isEqualTo(GrowingTest.read(first, ENTRIES));
             assertThatThrownBy(() -> options(2).maxEntryBytes(1 << 10).resume(addresses.get(2)))
                     .isInstanceOf(InvalidDataException.class)
-                    .hasMessageContaining("Members must agree on their options: the largest entry");
+                    .hasMessageContaining("All members must use the same options. The maximum entry size");
         }
     }
 
@@ -285,7 +285,7 @@ final class DamagedLogTest {
         assertThatThrownBy(() -> options(0).joinTimeout(Duration.ofMillis(300)).resume(addresses.get(0)))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining(".log is damaged at offset")
-                .hasMessageContaining("Other members were asked for what is missing")
-                .hasMessageContaining("Start this member again when more of them run");
+                .hasMessageContaining("The repair from other members made no progress")
+                .hasMessageContaining("Start this member again when more members are running");
     }
 }

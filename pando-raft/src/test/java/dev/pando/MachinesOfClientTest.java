@@ -110,10 +110,10 @@ final class MachinesOfClientTest {
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
             assertThatExceptionOfType(OutcomeUnknownException.class)
                     .isThrownBy(() -> client.machine(WordCount.TYPE).submit("tree"))
-                    .withMessageContaining("no machine of the number");
+                    .withMessageContaining("no state machine with id");
             assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.machine(WordCount.TYPE).read("tree"))
-                    .withMessageContaining("its members have no machines");
+                    .withMessageContaining("This cluster has no state machines");
             assertThat(client.append(new byte[1]).index()).isPositive();
         }
     }

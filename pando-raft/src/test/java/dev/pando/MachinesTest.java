@@ -238,10 +238,10 @@ final class MachinesTest {
         try (Member member = options("a").start(":0")) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> member.log().append(new byte[1]))
-                    .withMessageContaining("submit commands");
+                    .withMessageContaining("Submit commands");
             assertThatIllegalStateException()
                     .isThrownBy(() -> member.log().compact(1, List.of()))
-                    .withMessageContaining("neither appended to nor compacted");
+                    .withMessageContaining("can't be appended to or compacted");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> member.machine(new MachineType<>("other", Codec.strings(), LONGS)))
                     .withMessageContaining("no machine 'other'");
@@ -259,7 +259,7 @@ final class MachinesTest {
                     .withThrowableThat()
                     .havingCause()
                     .isInstanceOf(InvalidDataException.class)
-                    .withMessageContaining("register those of the cluster");
+                    .withMessageContaining("Register the cluster's state machines");
         }
     }
 

@@ -105,7 +105,7 @@ final class RecoveryTest {
                 .isInstanceOf(JoinException.class);
         assertThatThrownBy(() -> options("3").recovery())
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContaining("has not got into a cluster yet");
+                .hasMessageContaining("has not joined a cluster yet");
         assertThatThrownBy(() -> Raft.options().recovery()).isInstanceOf(IllegalStateException.class);
         first.close();
     }

@@ -37,9 +37,9 @@ final class LimitMutants {
                                     """
                             Thread.currentThread().interrupt();
                             throw new NotDoneException(
-                            "The thread was interrupted while it waited for room
+                            "The thread was interrupted while waiting for pending appends
                             """,
-                                    "throw new NotDoneException(\"The thread was interrupted while it waited for room"))
+                                    "throw new NotDoneException(\"The thread was interrupted while waiting for pending appends"))
                     .ruleTestsAlone("Simulation does not use threads."),
             Mutant.of(
                     "transfer-queues-appends-without-limit",

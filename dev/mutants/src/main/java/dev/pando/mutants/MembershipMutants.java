@@ -180,7 +180,7 @@ final class MembershipMutants {
                             """),
                     RAFT.edit(
                             "runtime/node/LeaderRequestRouter",
-                            "refuseWhere(f -> true, \"The leader has changed; ask again.\");",
+                            "refuseWhere(f -> true, \"The leader has changed. Retry the request.\");",
                             "")),
             Mutant.of(
                     "s28-retried-join-is-refused",
@@ -198,7 +198,7 @@ final class MembershipMutants {
                             """
                             parts.identity().established(configuration().contains(self()));
                             if (configuration().contains(self())) {
-                                tenure.close();
+                                lifecycle.close();
                             }
                             """),
                     RAFT.edit(
@@ -222,9 +222,9 @@ final class MembershipMutants {
                     "A member that is recovered goes by a configuration of itself alone while it has the old cluster's id.",
                     RAFT.edit("runtime/bootstrap/LocalRecovery", """
                             directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
-                            store.write(List.of(aloneFromNowOn()));
+                            store.write(List.of(singleMemberWrite()));
                             """, """
-                            store.write(List.of(aloneFromNowOn()));
+                            store.write(List.of(singleMemberWrite()));
                             directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
                             """)),
             Mutant.of(
@@ -347,6 +347,6 @@ final class MembershipMutants {
                     "A client that stays connected to one member knows no other when that leaves.",
                     RAFT.edit(
                             "runtime/node/StateChangeNotifier",
-                            "node.dispatch().rosterChanged(node.board().statusReply(UNASKED));",
+                            "node.packetRouter().rosterChanged(node.statusPublisher().statusReply(UNASKED));",
                             "")));
 }

@@ -89,9 +89,9 @@ final class ReadMutants {
             Mutant.of(
                     "s19-read-after-the-question",
                     "A read is served by the answer to a question that was put before it began.",
-                    RAFT.edit("runtime/read/ReadIndexBatcher", "underWay.remove(question);", """
-                            underWay.remove(question);
-                            question.asking.addAll(waiting);
+                    RAFT.edit("runtime/read/ReadIndexBatcher", "inFlight.remove(batch);", """
+                            inFlight.remove(batch);
+                            batch.callbacks.addAll(waiting);
                             waiting.clear();
                             """)));
 }

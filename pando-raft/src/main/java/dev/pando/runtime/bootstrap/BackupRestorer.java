@@ -20,8 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes the only member of a new cluster out of a backup. That is read to its end before anything is written; the directory is
- * a member's only when all of it is there.
+ * Restores a backup as the only member of a new cluster. The whole backup is verified before anything is written, and
+ * the directory becomes usable only once the restore is complete.
  */
 public final class BackupRestorer {
     private static final int WRITE_BYTES = 1 << 20;
@@ -31,31 +31,33 @@ public final class BackupRestorer {
     private final BackupReader.Summary summary;
 
     /**
-     * @param highestLevel the highest protocol level that the member knows
-     * @throws IOException if it is no backup, or a damaged one
-     * @throws InvalidDataException if what is in it may need a higher level
+     * Verifies the backup.
+     *
+     * @param highestLevel the highest protocol level that the member supports
+     * @throws IOException if the source is not a backup or is corrupt
+     * @throws InvalidDataException if the backup may need a higher protocol level
      */
     public BackupRestorer(DataDirectory directory, BackupReader.Source source, int highestLevel) throws IOException {
         this.directory = directory;
         this.source = source;
         this.summary = BackupReader.check(source);
         if (summary.level() > highestLevel) {
-            throw new InvalidDataException(source.name() + " is of a cluster that had reached protocol level "
-                    + summary.level() + ", and this member goes up to level " + highestLevel
-                    + ": restore it with a newer version of Pando, which is not held back (maxProtocolLevel).");
+            throw new InvalidDataException(source.name() + " is from a cluster that had reached protocol level "
+                    + summary.level() + ", but this member supports at most level " + highestLevel
+                    + ". Restore it with a newer version of Pando, and raise or unset maxProtocolLevel.");
         }
     }
 
     /**
      * Writes the member's data.
      *
-     * @throws InvalidDataException if somebody's data is in the directory
+     * @throws InvalidDataException if the directory already contains a member's data
      */
     public void run(MemberId member, ClusterId cluster, String advertised) throws IOException {
         if (directory.identity().isPresent()) {
-            throw new InvalidDataException("There is a member's data in " + directory.path()
-                    + " already: a backup is restored into an empty directory. To start that member, leave the backup"
-                    + " out.");
+            throw new InvalidDataException("The directory " + directory.path()
+                    + " already contains a member's data. Restore the backup into an empty directory, or start the"
+                    + " existing member without the backup.");
         }
         Identity identity = new Identity(member, cluster, Identity.State.RESTORING, advertised, Admission.NONE);
         directory.save(identity);
@@ -63,17 +65,17 @@ public final class BackupRestorer {
         HardState term = new HardState(summary.lastTerm() + 1, member);
         store.write(List.of(new Ready.Persist(term, 0, List.of(), 0)));
         try (BackupReader reader = BackupReader.open(source)) {
-            List<LogEntry> some = some(reader);
-            while (!some.isEmpty()) {
-                store.write(List.of(new Ready.Persist(null, 0, some, store.lastIndex())));
-                some = some(reader);
+            List<LogEntry> batch = readBatch(reader);
+            while (!batch.isEmpty()) {
+                store.write(List.of(new Ready.Persist(null, 0, batch, store.lastIndex())));
+                batch = readBatch(reader);
             }
         }
         store.write(List.of(new Ready.Persist(null, 0, List.of(alone(term, identity)), summary.lastIndex())));
         directory.save(identity.withState(Identity.State.ESTABLISHED));
     }
 
-    private static List<LogEntry> some(BackupReader reader) throws IOException {
+    private static List<LogEntry> readBatch(BackupReader reader) throws IOException {
         List<LogEntry> entries = new ArrayList<>();
         long bytes = 0;
         while (bytes < WRITE_BYTES) {
@@ -87,7 +89,7 @@ public final class BackupRestorer {
         return entries;
     }
 
-    /** A configuration of the new member alone, of a term that the backed-up cluster had not seen. */
+    /** Builds a configuration entry with only the new member, in a term later than any in the backup. */
     private LogEntry alone(HardState term, Identity identity) {
         Configuration alone = Configuration.of(new Server(identity.member(), identity.advertised()))
                 .atLevel(summary.level());

@@ -5,19 +5,23 @@ import dev.pando.StartException;
 import dev.pando.transport.Address;
 import java.io.IOException;
 
-/** Where a member may listen (D12), and where it says that it is reached. */
+/**
+ * Resolves the address that a member binds and the address that it advertises. Without TLS, only loopback is allowed
+ * unless the insecure option is set.
+ */
 final class ListenAddresses {
     private ListenAddresses() {}
 
-    /** Whether a member may listen on any address: it has TLS, or was allowed to do without. */
+    /** Whether the member may listen on any address, which requires TLS or the insecure option. */
     static boolean mayBeAny(RaftOptions options) {
         return options.isInsecure() || options.tls() != null;
     }
 
     /**
-     * The address to bind. Without a host it is loopback, or every interface where the member may listen on any address.
+     * Returns the address to bind. The host defaults to every interface if the member may listen on any address, and to
+     * loopback otherwise.
      *
-     * @throws StartException if the address is none, or is not loopback and may not be otherwise
+     * @throws StartException if the address is invalid, or is not loopback when loopback is required
      */
     static String toBind(String listen, RaftOptions options) throws IOException {
         Address address = parse(listen);
@@ -25,18 +29,19 @@ final class ListenAddresses {
             return mayBeAny(options) ? "0.0.0.0:" + address.port() : "127.0.0.1:" + address.port();
         }
         if (!mayBeAny(options) && !address.isLoopback()) {
-            throw new StartException("Without TLS a member listens on loopback only, and " + listen + " is not. Whoever"
-                    + " reaches the port could do anything: give it certificates with tls() (--tls-cert, --tls-key,"
-                    + " --tls-ca), or allow it with insecure() (--insecure) if the network is trusted.");
+            throw new StartException("Without TLS a member listens on loopback only, and " + listen
+                    + " is not a loopback address. Anyone who can reach the port would have full access. Configure"
+                    + " certificates with tls() (--tls-cert, --tls-key, --tls-ca), or allow it with insecure()"
+                    + " (--insecure) if the network is trusted.");
         }
         return listen;
     }
 
-    /** Where others reach a member that listens there. */
+    /** Returns the address that other members and clients use to reach this member. */
     static String toAdvertise(String listen, int port, RaftOptions options) {
-        String said = options.advertise();
-        if (said != null) {
-            return said;
+        String configured = options.advertise();
+        if (configured != null) {
+            return configured;
         }
         Address address = parse(listen);
         boolean anyInterface =

@@ -29,8 +29,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A member's data, opened to make a new cluster of it. The cluster's id changes before the log does: with the old id and
- * a configuration of its own the member could be elected beside the old cluster's leader.
+ * Turns a stopped member's data into a new single-member cluster. The cluster id is changed before the log. Otherwise a
+ * crash could leave the member with the old id and a single-member configuration, and it could be elected alongside the
+ * old cluster's leader.
  */
 public final class LocalRecovery implements Recovery {
     private static final int READ_BYTES = 1 << 20;
@@ -47,16 +48,17 @@ public final class LocalRecovery implements Recovery {
         this.store = store;
     }
 
-    /** Opens the data of a member on this machine, and reads all of it. */
+    /** Opens a member's data directory on this host and reads its whole log. */
     public static Recovery open(Path path) {
         return open(new FileDisk(), new SecureRandom(), path, ProtocolLevel.HIGHEST);
     }
 
     /**
-     * As {@link #open(Path)}, on any disk.
+     * Like {@link #open(Path)}, but on the given disk.
      *
-     * @param highestLevel the highest protocol level that is known: a log that has reached another one is refused
-     * @throws InvalidDataException if there is no member in it that belongs to a cluster, it runs, or its log is damaged
+     * @param highestLevel the highest supported protocol level; a log at a higher level is rejected
+     * @throws InvalidDataException if the directory holds no member of a cluster, the member is running, or its log is
+     *     corrupt
      */
     public static Recovery open(Disk disk, RandomGenerator random, Path path, int highestLevel) {
         try {
@@ -79,9 +81,9 @@ public final class LocalRecovery implements Recovery {
             String why =
                     switch (identity.state()) {
                         case REMOVED ->
-                            " was removed from its cluster, or left it: what was committed since is not in its data.";
+                            " was removed from its cluster, or left it, so its data lacks later commits.";
                         case LACKING -> " lacks entries that it had acknowledged.";
-                        default -> " has not got into a cluster yet: there is nothing in its data.";
+                        default -> " has not joined a cluster yet, so it has no data to recover.";
                     };
             throw new InvalidDataException("Member " + identity.member() + " in " + directory.path() + why
                     + " Recover from the data of another member.");
@@ -92,7 +94,7 @@ public final class LocalRecovery implements Recovery {
         return recovery;
     }
 
-    /** A damaged entry is found now rather than when nothing is left to compare it with. */
+    /** Reads the whole log, so that corruption is found now and not after the other copies are gone. */
     private void readAll() throws IOException {
         long next = store.baseIndex() + 1;
         while (next <= store.lastIndex()) {
@@ -134,21 +136,21 @@ public final class LocalRecovery implements Recovery {
             Path aside = directory.copyAside(".before-recovery");
             ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
             directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
-            store.write(List.of(aloneFromNowOn()));
+            store.write(List.of(singleMemberWrite()));
             return new Recovered(cluster, aside);
         } catch (IOException e) {
             throw new StorageFailedException(
-                    "The member's data could not be recovered: " + e.getMessage() + " See to the disk, then try again.",
+                    "The member's data could not be recovered: " + e.getMessage() + " Check the disk, then try again.",
                     e);
         }
     }
 
-    /** A configuration of this member alone, of a term that nobody has seen. */
-    private Ready.Persist aloneFromNowOn() {
+    /** Builds the write of a configuration with only this member, in a new term. */
+    private Ready.Persist singleMemberWrite() {
         StoredLog log = store.recoveredLog();
         HardState before = store.recoveredHardState();
         HardState after = new HardState(before.term() + 1, identity.member());
-        int level = log.configurations().stream() // what is in the log may need the level that it has reached
+        int level = log.configurations().stream() // existing entries may need the highest level that the log reached
                 .mapToInt(known -> known.configuration().level())
                 .max()
                 .orElse(ProtocolLevel.LOWEST);

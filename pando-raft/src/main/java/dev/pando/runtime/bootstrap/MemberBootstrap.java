@@ -50,32 +50,32 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Brings a member up: binds its address, opens its data, decides whether it founds, joins or resumes, and puts its parts
- * together. What fails on the way releases everything.
+ * Starts a member: binds its address, opens its data directory, decides whether to bootstrap a cluster, join or resume,
+ * and wires up its components. If a step fails, all resources are released.
  */
 public final class MemberBootstrap {
-    /** Ticks in an election timeout; a heartbeat comes every tenth of one. */
+    /** Ticks per election timeout. The heartbeat interval is a tenth of the election timeout. */
     private static final int ELECTION_TICKS = 20;
 
     private final Environment environment;
     private final RaftOptions options;
     private final MemberLogger log = new MemberLogger(NodeResources.GROUP);
 
-    /** What a member that has no state does. */
+    /** What a member does if it has no existing data. */
     public enum Intent {
-        /** Founds a cluster. */
+        /** Bootstraps a new cluster. */
         START,
-        /** Joins one. */
+        /** Joins an existing cluster. */
         JOIN,
-        /** Nothing: state is demanded. */
+        /** Fails: existing data is required. */
         RESUME
     }
 
     /**
-     * A member on its way.
+     * A member that has started but may not be ready yet.
      *
-     * @param member closes like any other
-     * @param ready completes when the member does what it was started for: it is a voter, or resumed
+     * @param member the member, which can be closed as usual
+     * @param ready completes when the member has become a voter or has resumed, depending on the intent
      */
     public record Started(LocalMember member, CompletableFuture<Void> ready) {}
 
@@ -85,35 +85,35 @@ public final class MemberBootstrap {
     }
 
     /**
-     * Brings a member up; doesn't wait for it to be ready.
+     * Starts a member without waiting for it to be ready.
      *
-     * @param listen where to bind, {@code host:port}
-     * @param via whom to ask when joining
+     * @param listen the address to bind, as {@code host:port}
+     * @param via the addresses of members to join through
      */
     public Started up(Intent intent, String listen, List<String> via) {
         return up(intent, listen, via, null);
     }
 
     /**
-     * Brings up the first member of a new cluster, which has what is in a backup; doesn't wait for it to be ready.
+     * Starts the first member of a new cluster from a backup, without waiting for it to be ready.
      *
-     * @param backup into an empty data directory
+     * @param backup the backup to restore; the data directory must be empty
      */
     public Started restored(String listen, BackupReader.Source backup) {
         return up(Intent.RESUME, listen, List.of(), backup);
     }
 
     /**
-     * Begins to put a member's log together again, from what others of its cluster have. For one that did not start because of it: see {@link
-     * #isMendable}.
+     * Starts repairing a member's log from the other members' copies. Use it after a start failed because of
+     * corruption; see {@link #isMendable}.
      *
      * @param listen as for {@link #up}
-     * @param via where others may be, besides those that the log knows
-     * @throws InvalidDataException if nobody can help with what is damaged, or nobody is known
+     * @param via addresses of other members, in addition to those recorded in the log
+     * @throws InvalidDataException if other members can't repair the corruption, or no other member is known
      */
     public StartupRepair mend(String listen, List<String> via) {
         EventLoop loop =
-                environment.loop("pando-repair", failure -> log.say(Level.ERROR, failure, "A log's repair broke."));
+                environment.loop("pando-repair", failure -> log.say(Level.ERROR, failure, "The log repair failed."));
         try {
             Path path = options.dataDir() != null
                     ? options.dataDir()
@@ -152,12 +152,13 @@ public final class MemberBootstrap {
         }
         if (addresses.isEmpty() && repair.next() != null) {
             throw new InvalidDataException("The log in " + directory.path()
-                    + " is damaged, and this member knows no other that could have what is missing. If there are others,"
-                    + " join through one of them with this data directory: the member goes on as who it is.");
+                    + " is corrupt, and this member knows of no other member to repair it from. If there"
+                            + " are other members, join through one of them with this data directory; the member"
+                            + " keeps its identity.");
         }
         long incarnation = environment.random();
-        StartupRepairAcceptor giving = new StartupRepairAcceptor(loop, identity, incarnation, highestLevel());
-        Transport.Listening listening = environment.transport().listen(ListenAddresses.toBind(listen, options), giving);
+        StartupRepairAcceptor acceptor = new StartupRepairAcceptor(loop, identity, incarnation, highestLevel());
+        Transport.Listening listening = environment.transport().listen(ListenAddresses.toBind(listen, options), acceptor);
         CoreOptions bounds = coreOptions();
         Hello hello = new Hello(
                 ProtocolLevel.LOWEST,
@@ -178,21 +179,21 @@ public final class MemberBootstrap {
                 List.copyOf(addresses),
                 hello,
                 options.electionTimeoutMs() * 1_000_000L,
-                giving,
+                acceptor,
                 listening);
     }
 
-    /** Whether a member did not start because its log is damaged, so that {@link #mend} may help. */
+    /** Whether a start failed because the log is corrupt, in which case {@link #mend} may help. */
     public static boolean isMendable(RaftException refusal) {
         return refusal.getCause() instanceof CorruptLogException;
     }
 
     private Started up(Intent intent, String listen, List<String> via, BackupReader.@Nullable Source backup) {
         long incarnation = environment.random();
-        ConnectionAcceptor inbound = new ConnectionAcceptor(incarnation, highestLevel());
-        Transport.Listening listening = bind(listen, inbound);
+        ConnectionAcceptor acceptor = new ConnectionAcceptor(incarnation, highestLevel());
+        Transport.Listening listening = bind(listen, acceptor);
         try {
-            return up(intent, listen, via, backup, inbound, incarnation, listening);
+            return up(intent, listen, via, backup, acceptor, incarnation, listening);
         } catch (RuntimeException e) {
             listening.close();
             environment.close();
@@ -200,10 +201,10 @@ public final class MemberBootstrap {
         }
     }
 
-    private Transport.Listening bind(String listen, ConnectionAcceptor inbound) {
+    private Transport.Listening bind(String listen, ConnectionAcceptor acceptor) {
         try {
             String address = ListenAddresses.toBind(listen, options);
-            return environment.transport().listen(address, inbound);
+            return environment.transport().listen(address, acceptor);
         } catch (IOException e) {
             environment.close();
             throw new StartException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
@@ -218,7 +219,7 @@ public final class MemberBootstrap {
             String listen,
             List<String> via,
             BackupReader.@Nullable Source backup,
-            ConnectionAcceptor inbound,
+            ConnectionAcceptor acceptor,
             long incarnation,
             Transport.Listening listening) {
         String advertised = ListenAddresses.toAdvertise(listen, listening.port(), options);
@@ -238,16 +239,16 @@ public final class MemberBootstrap {
                 LogStore store = directory.openGroup(NodeResources.GROUP);
                 log.isIn(store.recoveredHardState().term());
                 if (!identity.equals(directory.identity().orElseThrow())) {
-                    directory.save(identity); // only now: a log that can't be used leaves everything as it was
+                    directory.save(identity); // saved last, so that an unusable log leaves the directory unchanged
                 }
-                return assemble(identity, via, directory, store, inbound, incarnation, listening, loops, intent);
+                return assemble(identity, via, directory, store, acceptor, incarnation, listening, loops, intent);
             } catch (IOException | RuntimeException e) {
                 DataDirectories.close(directory, log);
                 throw e;
             }
         } catch (IOException e) {
             if (e instanceof CorruptLogException corrupt) {
-                log.warn("{} The member can't start before others have given what is missing.", corrupt.damage());
+                log.warn("{} The member can't start until the missing data is fetched from other members.", corrupt.damage());
             }
             loops.close();
             throw new InvalidDataException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
@@ -283,7 +284,7 @@ public final class MemberBootstrap {
                 : DataDirectory.open(environment.disk(), path, logOptions);
     }
 
-    /** Who the member is: made and synced now; or found on disk, with what is said of it now. */
+    /** Returns the member's identity: a new one, already synced, or the stored one updated with the current options. */
     private Identity identify(DataDirectory directory, Intent intent, String advertised, List<String> via)
             throws IOException {
         Identity found = directory.identity().orElse(null);
@@ -291,23 +292,23 @@ public final class MemberBootstrap {
             return createIdentity(directory, intent, advertised, via);
         }
         if (found.state() == Identity.State.REMOVED) {
-            throw new InvalidDataException("Member " + found.member() + " was removed from its cluster, or left it; its"
-                    + " data in " + directory.path()
-                    + " can't be used again. Join as a new member, with a data directory"
-                    + " of its own.");
+            throw new InvalidDataException("Member " + found.member()
+                    + " was removed from its cluster, or left it; its data in " + directory.path()
+                    + " can't be used again. Join as a new member with an empty data directory.");
         }
         if (found.state() == Identity.State.RESTORING) {
-            throw new InvalidDataException("A backup was being restored into " + directory.path()
-                    + ", and not to its end. Empty the directory, and restore it again.");
+            throw new InvalidDataException("Restoring a backup into " + directory.path()
+                    + " did not finish. Empty the directory, and restore the backup again.");
         }
         if (found.state() == Identity.State.LACKING) {
             throw new InvalidDataException("The data of member " + found.member() + " in " + directory.path()
-                    + " lacks entries that it had acknowledged: it was restored from an earlier copy, or its disk has"
-                    + " lost them. Join as a new member, with an empty directory, in the place of this one.");
+                    + " lacks entries that it had acknowledged: it was restored from an earlier copy, or"
+                            + " its disk lost them. Replace this member by joining as a new member with an empty"
+                            + " data directory.");
         }
-        boolean joinsAnew = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
+        boolean joinsAgain = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
         return found.withAdvertised(advertised)
-                .withAdmission(joinsAnew ? admission(via, found.admission()) : found.admission());
+                .withAdmission(joinsAgain ? admission(via, found.admission()) : found.admission());
     }
 
     private Identity createIdentity(DataDirectory directory, Intent intent, String advertised, List<String> via)
@@ -317,8 +318,8 @@ public final class MemberBootstrap {
                 switch (intent) {
                     case RESUME ->
                         throw new InvalidDataException("There is no member in " + directory.path()
-                                + ": nothing to resume. Is the right disk mounted? To found a cluster, start; to enter"
-                                + " one, join.");
+                                + ": nothing to resume. Check that the right disk is mounted. Use start to"
+                                        + " create a new cluster, or join to enter an existing one.");
                     case START ->
                         new Identity(
                                 id,
@@ -338,7 +339,7 @@ public final class MemberBootstrap {
         return identity;
     }
 
-    /** What was said when it began to join stays, unless something else is said now. */
+    /** Keeps the options of the earlier join attempt unless the current options override them. */
     private Admission admission(List<String> via, Admission before) {
         MemberId replaced = options.replaces();
         return new Admission(
@@ -350,17 +351,17 @@ public final class MemberBootstrap {
             List<String> via,
             DataDirectory directory,
             LogStore store,
-            ConnectionAcceptor inbound,
+            ConnectionAcceptor acceptor,
             long incarnation,
             Transport.Listening listening,
             MemberLoops loops,
             Intent intent) {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         CompletableFuture<Void> voting = new CompletableFuture<>();
-        EntryDispatcher delivery = new EntryDispatcher(loops.delivery, store, loops::unreadable, loops::userCodeBroke);
-        IdentityStore keeper = new IdentityStore(loops.node, loops.writer, directory, identity, log, loops::diskFailed);
-        MemberShutdown release =
-                new MemberShutdown(environment, loops, listening, directory, store, delivery, log, closed);
+        EntryDispatcher dispatcher = new EntryDispatcher(loops.delivery, store, loops::unreadable, loops::userCodeBroke);
+        IdentityStore identityStore = new IdentityStore(loops.node, loops.writer, directory, identity, log, loops::diskFailed);
+        MemberShutdown shutdown =
+                new MemberShutdown(environment, loops, listening, directory, store, dispatcher, log, closed);
         RaftNode node = new RaftNode(
                 new NodeResources(
                         environment,
@@ -382,50 +383,50 @@ public final class MemberBootstrap {
                         via,
                         options.maxEntryBytes(),
                         options.joinTimeout().toMillis(),
-                        keeper,
+                        identityStore,
                         options.machines(),
                         options.compaction(),
                         options.snapshotBytesPerSecond(),
                         options.isEphemeral() ? 0 : options.scrubBytesPerSecond(),
                         loops.delivery,
                         voting,
-                        release,
+                        shutdown,
                         this::backoff),
-                delivery);
-        loops.attach(node::fail, node.upkeep()::found, log);
+                dispatcher);
+        loops.attach(node::fail, node.repairCoordinator()::found, log);
         LocalLog localLog = new LocalLog(
                 node,
-                delivery,
+                dispatcher,
                 store,
                 options.maxEntryBytes(),
                 options.maxPendingBytes(),
                 options.appendTimeout().toMillis());
         LocalSync sync =
                 new LocalSync(node, loops.delivery, options.appendTimeout().toMillis());
-        release.members(localLog, sync, node.machines(), voting);
+        shutdown.attach(localLog, sync, node.machines(), voting);
         boolean empty = store.lastIndex() == 0;
         boolean joining = isJoining(identity, store);
-        CompletableFuture<Void> takesPart = new CompletableFuture<>();
+        CompletableFuture<Void> participating = new CompletableFuture<>();
         Runnable begin = () -> {
             if (node.isStopped()) {
                 return;
             }
-            inbound.attach(node);
+            acceptor.attach(node);
             node.start();
             if (identity.state() == Identity.State.FOUNDING && empty) {
-                node.found();
+                node.bootstrapCluster();
             } else if (joining) {
-                node.tenure().join(identity.admission());
+                node.lifecycle().join(identity.admission());
             }
-            takesPart.complete(null);
+            participating.complete(null);
         };
         boolean resumed =
                 (identity.state() == Identity.State.ESTABLISHED && !joining) || (joining && intent == Intent.RESUME);
         if (resumed) {
             CompletableFuture<?> unused = voting.whenComplete((done, refusal) -> {
                 if (refusal != null) {
-                    takesPart.completeExceptionally(refusal);
-                    loops.node.execute(() -> node.fail(refusal)); // nobody else would hear of it
+                    participating.completeExceptionally(refusal);
+                    loops.node.execute(() -> node.fail(refusal)); // no caller is waiting to see this failure
                 }
             });
         }
@@ -442,7 +443,7 @@ public final class MemberBootstrap {
                                         incarnation,
                                         node.electionTimeoutNanos())
                                 .ask(begin, node::fail));
-        CompletableFuture<Void> ready = resumed ? takesPart : voting;
+        CompletableFuture<Void> ready = resumed ? participating : voting;
         LocalMember member = new LocalMember(
                 node,
                 loops.delivery,
@@ -461,9 +462,9 @@ public final class MemberBootstrap {
     }
 
     /**
-     * A joiner asks until it was a voter in some configuration that it knows, or a read replica in one that is committed: it
-     * may have been let in by an entry that was replaced. Whoever was there once doesn't come back by itself after its
-     * removal.
+     * Whether the member must still request to join. It keeps requesting until it appears as a voter in any
+     * configuration in its log, or as a read replica in a committed one, because the entry that admitted it may have
+     * been overwritten. A member that got that far never rejoins automatically after it is removed.
      */
     private static boolean isJoining(Identity identity, LogStore store) {
         StoredLog log = store.recoveredLog();
@@ -476,7 +477,7 @@ public final class MemberBootstrap {
                         && !wasThere);
     }
 
-    /** Where the cluster knows a member that comes back elsewhere; null if it is where it was. */
+    /** Returns the member's address in its latest configuration if it has since moved; otherwise null. */
     private static @Nullable String formerAddress(Identity identity, LogStore store) {
         List<StoredLog.ConfigurationAt> known = store.recoveredLog().configurations();
         if (known.isEmpty()) {
@@ -495,7 +496,7 @@ public final class MemberBootstrap {
         return silence == null ? 0 : Math.max(silence.toMillis(), 10L * options.electionTimeoutMs());
     }
 
-    /** The highest protocol level that the member knows, or is held back to. */
+    /** The highest protocol level that the member supports, capped by the {@code maxProtocolLevel} option. */
     private int highestLevel() {
         int known = environment.highestLevel();
         return options.maxProtocolLevel() == 0 ? known : Math.min(known, options.maxProtocolLevel());

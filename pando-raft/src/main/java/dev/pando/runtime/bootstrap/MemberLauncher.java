@@ -27,17 +27,17 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Brings up members on the machine that this process runs on, and waits until they are what they were started for. */
+/** Starts members with real threads, disk and network, and waits until they are ready. */
 public final class MemberLauncher {
-    /** So long a repair that is given up may take to end: its disk may stand still. */
-    private static final long MENDING_END_MS = 10_000;
+    /** How long to wait for a cancelled repair to stop. The wait is bounded because the disk may be stalled. */
+    private static final long REPAIR_STOP_TIMEOUT_MS = 10_000;
 
     private MemberLauncher() {}
 
-    /** As {@link RaftOptions#start}, {@link RaftOptions#join} and {@link RaftOptions#resume}. */
+    /** Implements {@link RaftOptions#start}, {@link RaftOptions#join} and {@link RaftOptions#resume}. */
     public static Member up(MemberBootstrap.Intent intent, RaftOptions options, String listen, List<String> via) {
         if (intent == MemberBootstrap.Intent.JOIN && via.isEmpty()) {
-            throw new JoinException("To join, the address of at least one member is needed.");
+            throw new JoinException("Joining a cluster requires the address of at least one member.");
         }
         try {
             return up(intent, options, listen, startup -> startup.up(intent, listen, via));
@@ -45,73 +45,74 @@ public final class MemberLauncher {
             if (!MemberBootstrap.isMendable(e)) {
                 throw e;
             }
-            mend(options, listen, via, e);
+            repairLog(options, listen, via, e);
             return up(intent, options, listen, startup -> startup.up(intent, listen, via));
         }
     }
 
-    /** The first member of a new cluster that has what is in a backup. */
+    /** Starts the first member of a new cluster from a backup. */
     public static Member restored(RaftOptions options, String listen, BackupReader.Source backup) {
         return up(MemberBootstrap.Intent.START, options, listen, startup -> startup.restored(listen, backup));
     }
 
-    /** Waits until the member's log is as it was, with what others have of it. */
-    private static void mend(RaftOptions options, String listen, List<String> via, InvalidDataException damage) {
-        String what = damage.getCause() instanceof CorruptLogException corrupt ? corrupt.damage() : damage.getMessage();
-        StartupRepair mending;
+    /** Repairs the member's log from the other members' copies, and waits until the repair is complete. */
+    private static void repairLog(RaftOptions options, String listen, List<String> via, InvalidDataException corruption) {
+        String what = corruption.getCause() instanceof CorruptLogException corrupt ? corrupt.damage() : corruption.getMessage();
+        StartupRepair repair;
         try {
-            mending = new MemberBootstrap(environment(options, listen), options).mend(listen, via);
+            repair = new MemberBootstrap(environment(options, listen), options).mend(listen, via);
         } catch (RaftException e) {
-            boolean isTooNew = e.getCause() instanceof UnknownFormatException; // whoever wrote it can mend it
-            RaftException first = isTooNew ? e : damage;
-            first.addSuppressed(isTooNew ? damage : e);
+            boolean isTooNew = e.getCause() instanceof UnknownFormatException; // the version that wrote it can repair it
+            RaftException first = isTooNew ? e : corruption;
+            first.addSuppressed(isTooNew ? corruption : e);
             throw first;
         }
         long timeoutMs = options.joinTimeout().toMillis();
         try {
             long steps;
             do {
-                steps = mending.steps();
-            } while (!isOverWithin(timeoutMs, mending) && mending.steps() > steps);
+                steps = repair.steps();
+            } while (!endsWithin(timeoutMs, repair) && repair.steps() > steps);
             Futures.await(
-                    mending.whole(),
+                    repair.whole(),
                     0,
-                    () -> new InvalidDataException(what + notMended(mending, timeoutMs)),
+                    () -> new InvalidDataException(what + repairTimeoutMessage(repair, timeoutMs)),
                     MemberLauncher::interrupted);
         } finally {
-            mending.close();
-            endOf(mending, MENDING_END_MS).join(); // so that its port and data are free, interrupted or not
+            repair.close();
+            endOf(repair, REPAIR_STOP_TIMEOUT_MS).join(); // even if interrupted: frees the port and directory
         }
     }
 
-    private static boolean isOverWithin(long timeoutMs, StartupRepair mending) {
+    private static boolean endsWithin(long timeoutMs, StartupRepair repair) {
         return Futures.await(
-                endOf(mending, timeoutMs),
+                endOf(repair, timeoutMs),
                 Long.MAX_VALUE,
-                () -> new InvalidDataException("It goes on."),
+                () -> new InvalidDataException("The log repair is still running."),
                 MemberLauncher::interrupted);
     }
 
-    /** True when it has ended, well or not; false if it has not in time. */
-    private static CompletableFuture<Boolean> endOf(StartupRepair mending, long timeoutMs) {
-        return mending.whole()
+    /** Completes with true when the repair ends, successfully or not, and with false on timeout. */
+    private static CompletableFuture<Boolean> endOf(StartupRepair repair, long timeoutMs) {
+        return repair.whole()
                 .handle((done, failure) -> true)
                 .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS);
     }
 
     private static StartException interrupted(InterruptedException e) {
-        return new StartException("The thread was interrupted while the member's log was repaired.", e);
+        return new StartException("The thread was interrupted while the member's log was being repaired.", e);
     }
 
-    private static String notMended(StartupRepair mending, long timeoutMs) {
-        String awaited = mending.awaited();
+    private static String repairTimeoutMessage(StartupRepair repair, long timeoutMs) {
+        String awaited = repair.awaited();
         return awaited.isEmpty()
-                ? " Other members were asked for what is missing, and brought nothing new for " + timeoutMs
-                        + " ms. What they gave is kept. Start this member again when more of them run; or mount or restore"
-                        + " the directory as it was."
-                : " The member may vote again when a quorum runs without it, or of two voters the other one and all"
-                        + " replicas. Within " + timeoutMs + " ms these did not answer: " + awaited
-                        + ". Start it again when they run.";
+                ? " The repair from other members made no progress for " + timeoutMs
+                        + " ms. The data fetched so far is kept. Start this member again when more members are"
+                        + " running, or mount or restore the original data directory."
+                : " Before this member can vote again, it must hear from a quorum that excludes itself or,"
+                        + " with two voters, from the other voter and all replicas. These members did not respond"
+                        + " within " + timeoutMs + " ms: " + awaited
+                        + ". Start this member again when they are running.";
     }
 
     private static Environment environment(RaftOptions options, String listen) {
@@ -145,12 +146,12 @@ public final class MemberLauncher {
                 .build();
         try {
             return new TcpTransport(tcp);
-        } catch (IllegalArgumentException e) { // a file for TLS
+        } catch (IllegalArgumentException e) { // a TLS file is invalid
             throw new StartException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** Waits until it has stopped, so that its port and data are free, even where the thread was interrupted. */
+    /** Stops the member and waits until its port and data directory are free, even if the thread was interrupted. */
     private static void closeAfter(RaftException failure, LocalMember member) {
         boolean interrupted = Thread.interrupted();
         try {
@@ -171,11 +172,11 @@ public final class MemberLauncher {
                 started.ready(),
                 timeoutMs,
                 () -> intent == MemberBootstrap.Intent.JOIN
-                        ? new JoinException("The member was not let in within " + timeoutMs + " ms. "
+                        ? new JoinException("The member was not admitted to the cluster within " + timeoutMs + " ms. "
                                 + started.member().joinComplaints()
-                                + " Join again with the same data directory: it goes on from where it is.")
-                        : new StartException("The member could not found its cluster within " + timeoutMs + " ms."),
-                e -> new JoinException("The thread was interrupted while the member was brought up.", e));
+                                + " Join again with the same data directory to continue from the current progress.")
+                        : new StartException("The member could not bootstrap its cluster within " + timeoutMs + " ms."),
+                e -> new JoinException("The thread was interrupted while the member was starting.", e));
         return started.member();
     }
 

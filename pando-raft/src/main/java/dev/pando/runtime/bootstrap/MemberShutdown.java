@@ -19,15 +19,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
-/** Releases all that a member holds, the data last, when what was asked of the disk is done. */
+/** Releases a stopped member's resources. The data directory is closed last, after all queued disk operations. */
 final class MemberShutdown implements NodeResources.Ending {
     private final Environment environment;
     private final MemberLoops loops;
     private final Transport.Listening listening;
     private final DataDirectory directory;
     private final LogStore store;
-    private final EntryDispatcher delivery;
-    private final MemberLogger lines;
+    private final EntryDispatcher dispatcher;
+    private final MemberLogger logger;
     private final CompletableFuture<Void> closed;
     private @Nullable LocalLog log;
     private @Nullable LocalSync sync;
@@ -40,27 +40,27 @@ final class MemberShutdown implements NodeResources.Ending {
             Transport.Listening listening,
             DataDirectory directory,
             LogStore store,
-            EntryDispatcher delivery,
-            MemberLogger lines,
+            EntryDispatcher dispatcher,
+            MemberLogger logger,
             CompletableFuture<Void> closed) {
         this.environment = environment;
         this.loops = loops;
         this.listening = listening;
         this.directory = directory;
         this.store = store;
-        this.delivery = delivery;
-        this.lines = lines;
+        this.dispatcher = dispatcher;
+        this.logger = logger;
         this.closed = closed;
     }
 
-    void members(
+    void attach(
             LocalLog localLog,
             LocalSync localSync,
-            @Nullable StateMachineRunner host,
+            @Nullable StateMachineRunner runner,
             CompletableFuture<Void> becameVoter) {
         log = localLog;
         sync = localSync;
-        machines = host;
+        machines = runner;
         voting = becameVoter;
     }
 
@@ -75,9 +75,9 @@ final class MemberShutdown implements NodeResources.Ending {
         }
         voting.completeExceptionally(reason);
         listening.close();
-        delivery.end(cause == null ? new ClosedException("The member is closed.") : cause);
+        dispatcher.end(cause == null ? new ClosedException("The member is closed.") : cause);
         environment.close();
-        // After what the others still have to do with the disk.
+        // Pass through each loop that uses the disk, so that its queued work finishes before the data is closed.
         loops.machines.execute(
                 () -> loops.snapshots.execute(() -> loops.reader.execute(() -> loops.writer.execute(() -> {
                     closeData();
@@ -96,9 +96,9 @@ final class MemberShutdown implements NodeResources.Ending {
         try {
             store.close();
         } catch (IOException e) {
-            lines.say(Level.WARN, e, "The log in {} could not be closed in order.", directory.path());
+            logger.say(Level.WARN, e, "The log in {} could not be closed cleanly.", directory.path());
         } finally {
-            DataDirectories.close(directory, lines);
+            DataDirectories.close(directory, logger);
         }
     }
 }

@@ -9,22 +9,25 @@ import dev.pando.runtime.peer.PeerConnections;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a leader hand leadership to a voter that its user prefers (§3.10), once that answers and has what is committed. Owned by
- * the node's loop.
+ * Transfers leadership to a voter with a higher configured priority (§3.10), once that voter is responsive and has all
+ * committed entries. Runs on the node's event loop.
  */
 public final class LeaderPriorityMonitor {
-    /** For how long a leader leads at least: a preferred one that fails as soon as it leads costs no more elections than that. */
-    private static final int PATIENCE_ELECTION_TIMEOUTS = 5;
+    /**
+     * The minimum time as leader before a transfer. It limits the rate of elections if the preferred member fails
+     * whenever it becomes leader.
+     */
+    private static final int MIN_LEADER_ELECTION_TIMEOUTS = 5;
 
     private final NodeContext node;
-    private final PeerConnections links;
+    private final PeerConnections peers;
 
-    /** For how long it has led, or has not tried. */
+    /** Ticks since this member became leader or last attempted a transfer. */
     private int ticks;
 
-    public LeaderPriorityMonitor(NodeContext node, PeerConnections links) {
+    public LeaderPriorityMonitor(NodeContext node, PeerConnections peers) {
         this.node = node;
-        this.links = links;
+        this.peers = peers;
     }
 
     public void tick() {
@@ -33,29 +36,32 @@ public final class LeaderPriorityMonitor {
             return;
         }
         ticks++;
-        if (ticks < PATIENCE_ELECTION_TIMEOUTS * node.electionTicks()) {
+        if (ticks < MIN_LEADER_ELECTION_TIMEOUTS * node.electionTicks()) {
             return;
         }
         MemberId preferred = preferred();
         if (preferred != null) {
             ticks = 0;
-            node.log().info("Leadership is handed to {}, which is preferred.", preferred.brief());
+            node.log().info("Transferring leadership to member {}, which has a higher priority.", preferred.brief());
             node.ask(id -> new Event.Transfer(id, preferred), this::answered);
         }
     }
 
     private void answered(Outcome outcome) {
         if (outcome instanceof Outcome.Refused refused) {
-            node.log().info("Leadership is not handed over: {}", refused.detail());
+            node.log().info("The leadership transfer was rejected: {}", refused.detail());
         }
     }
 
-    /** Of the highest priority above this member's own, and of those the one with the longest log; null if there is none. */
+    /**
+     * Returns the eligible voter with the highest priority above this member's, breaking ties by the longest log; null
+     * if there is none.
+     */
     private @Nullable MemberId preferred() {
         int highest = node.priority();
         FollowerStatus best = null;
         for (FollowerStatus follower : node.core().followers()) {
-            int priority = isReady(follower) ? links.priority(follower.member()) : 0;
+            int priority = isReady(follower) ? peers.priority(follower.member()) : 0;
             boolean isBetter = best != null && priority == highest && follower.matchIndex() > best.matchIndex();
             if (priority > highest || isBetter) {
                 highest = priority;

@@ -11,42 +11,42 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers of leadership (§3.10) that this member was asked for: by its own callers, by clients, or by members that
- * forward. Where it leads it asks the rules, elsewhere the leader, one hop away. Each is answered by what this member
- * sees of terms and leaders, or by what the leader says. That the leader changes loses none of them: it is what they
- * wait for. Owned by the node's loop.
+ * Tracks leadership transfer requests (§3.10) from local callers, clients and forwarding members. The leader passes a
+ * request to its Raft core; any other member forwards it one hop to the leader. A request completes when this member
+ * observes a new term and leader, or when the leader responds. Unlike other forwarded requests, these survive a leader
+ * change, because that is what they wait for. Runs on the node's event loop.
  */
 public final class LeadershipTransfers {
     private static final int MAX_WAITING = 1000;
 
-    /** An election timeout for the target to take over, and one or two to elect somebody else if it fails. */
-    private static final int PATIENCE_ELECTION_TIMEOUTS = 3;
+    /** One election timeout for the target to take over, and up to two to elect another member if the target fails. */
+    private static final int DEADLINE_ELECTION_TIMEOUTS = 3;
 
     private final NodeContext node;
     private final List<Pending> pending = new ArrayList<>();
     private long now;
 
-    /** One that is not answered yet. */
+    /** A transfer request that has no response yet. */
     private static final class Pending {
         final Packet.Transfer request;
         final Consumer<Packet> reply;
 
-        /** Who led when it began, and in which term. */
+        /** The leader when the request began; {@code term} is its term. */
         final MemberId from;
 
         final long term;
 
-        /** Gives up then. */
+        /** The tick at which the request times out. */
         final long untilTick;
 
-        /** The id under which the leader was asked; 0 where this member was the leader. */
+        /** The request id used to forward the request to the leader; 0 if this member was the leader. */
         long forwardedAs;
 
-        /** Whom this leader hands over to; null before the rules have said so, and where the leader was asked. */
+        /** The target that the local Raft core chose; null until it has chosen, and for a forwarded request. */
         @Nullable MemberId target;
 
-        /** What the former leader has said, until this member sees the same. */
-        Packet.@Nullable Transferred said;
+        /** The former leader's response, held until this member observes the same outcome. */
+        Packet.@Nullable Transferred leaderReply;
 
         Pending(Packet.Transfer request, Consumer<Packet> reply, MemberId from, long term, long untilTick) {
             this.request = request;
@@ -66,7 +66,8 @@ public final class LeadershipTransfers {
         if (leader == null) {
             reply.accept(new Packet.Refused(request.requestId(), node.refusals().noLeader()));
         } else if (pending.size() == MAX_WAITING) {
-            reply.accept(refused(request, Packet.Refusal.Code.BUSY, "Too many transfers are waiting; ask again."));
+            reply.accept(refused(request, Packet.Refusal.Code.BUSY,
+                    "Too many leadership transfers are pending. Retry later."));
         } else if (node.leads()) {
             begin(request, reply);
         } else if (request.forwarded()) {
@@ -81,7 +82,7 @@ public final class LeadershipTransfers {
             reply.accept(new Packet.Transferred(request.requestId(), node.term(), node.self()));
             return;
         }
-        Pending begun = add(request, reply, node.self(), PATIENCE_ELECTION_TIMEOUTS);
+        Pending begun = add(request, reply, node.self(), DEADLINE_ELECTION_TIMEOUTS);
         node.ask(id -> new Event.Transfer(id, request.target()), outcome -> {
             if (outcome instanceof Outcome.Transferring transferring) {
                 begun.target = transferring.target();
@@ -91,7 +92,7 @@ public final class LeadershipTransfers {
         });
     }
 
-    /** What the rules don't do now they may do later, except where the user has to see to something first. */
+    /** Maps a rejection by the Raft core. It is retryable unless the target is unreachable, which the user must fix. */
     private Packet.Refusal refusal(Outcome.Refused refused) {
         return refused.reason() == Outcome.Reason.UNREACHABLE
                 ? new Packet.Refusal(Packet.Refusal.Code.INVALID, null, refused.detail())
@@ -104,7 +105,7 @@ public final class LeadershipTransfers {
             reply.accept(new Packet.Refused(request.requestId(), node.refusals().noLeader()));
             return;
         }
-        add(request, reply, leader, PATIENCE_ELECTION_TIMEOUTS + 1).forwardedAs = id;
+        add(request, reply, leader, DEADLINE_ELECTION_TIMEOUTS + 1).forwardedAs = id;
     }
 
     private Pending add(Packet.Transfer request, Consumer<Packet> reply, MemberId from, int electionTimeouts) {
@@ -114,12 +115,12 @@ public final class LeadershipTransfers {
         return added;
     }
 
-    /** The leader has answered; false if it was not asked for this. */
+    /** Handles a response from the leader. Returns false if it belongs to no forwarded transfer. */
     public boolean answered(Packet answer) {
         if (answer instanceof Packet.Transferred transferred) {
             Pending asked = asked(transferred.requestId());
             if (asked != null) {
-                asked.said = transferred;
+                asked.leaderReply = transferred;
                 settle(asked);
             }
             return asked != null;
@@ -140,18 +141,18 @@ public final class LeadershipTransfers {
                 .orElse(null);
     }
 
-    /** There is another term or leader: what was waited for, perhaps. */
+    /** Completes the requests that a change of term or leader has decided. */
     public void leaderChanged() {
         List.copyOf(pending).forEach(this::settle);
     }
 
-    /** Answers it, if it is known how it has ended and this member knows who leads since. */
+    /** Completes the request if its outcome is known and this member knows the new leader. */
     private void settle(Pending p) {
         MemberId leader = node.core().leader();
-        Packet.Transferred said = p.said;
-        boolean isSeen = leader != null && node.term() >= (said == null ? p.term + 1 : said.term());
-        if (said != null && (isSeen || said.leader() == null)) {
-            answer(p, new Packet.Transferred(p.request.requestId(), said.term(), said.leader()));
+        Packet.Transferred leaderReply = p.leaderReply;
+        boolean isSeen = leader != null && node.term() >= (leaderReply == null ? p.term + 1 : leaderReply.term());
+        if (leaderReply != null && (isSeen || leaderReply.leader() == null)) {
+            answer(p, new Packet.Transferred(p.request.requestId(), leaderReply.term(), leaderReply.leader()));
         } else if (leader != null && isSeen) {
             answer(p, outcome(p, leader));
         }
@@ -163,19 +164,20 @@ public final class LeadershipTransfers {
             return new Packet.Transferred(p.request.requestId(), node.term(), leader);
         } else if (leader.equals(p.from)) {
             return refused(
-                    p.request, Packet.Refusal.Code.INVALID, "Member " + leader.brief() + " was elected once more.");
+                    p.request, Packet.Refusal.Code.INVALID, "The leadership transfer failed: member "
+                            + leader.brief() + " was re-elected.");
         }
         return refused(
                 p.request,
                 Packet.Refusal.Code.BUSY,
-                "Member " + leader.brief() + " was elected in the meantime; ask again.");
+                "Member " + leader.brief() + " was elected instead of the transfer target. Retry the transfer.");
     }
 
     public void tick() {
         now++;
         for (Pending p : List.copyOf(pending)) {
             MemberId target = p.target;
-            if (target != null && leadsOn(p, target)) {
+            if (target != null && isAborted(p, target)) {
                 answer(p, tookTooLong(p.request, target));
             } else if (p.untilTick <= now) {
                 answer(p, unknown(p));
@@ -183,8 +185,8 @@ public final class LeadershipTransfers {
         }
     }
 
-    /** Whether the rules have given up the transfer. */
-    private boolean leadsOn(Pending p, MemberId target) {
+    /** Whether the Raft core has aborted the transfer and this member is still the leader. */
+    private boolean isAborted(Pending p, MemberId target) {
         return node.leads()
                 && node.term() == p.term
                 && !target.equals(node.core().transferTarget());
@@ -194,20 +196,20 @@ public final class LeadershipTransfers {
         return refused(
                 request,
                 Packet.Refusal.Code.INVALID,
-                "Member " + target.brief() + " did not take over within " + node.electionTimeoutMs() + " ms; member "
-                        + node.self().brief() + " leads on.");
+                "Member " + target.brief() + " did not take over within " + node.electionTimeoutMs()
+                        + " ms; member " + node.self().brief() + " is still the leader.");
     }
 
-    /** The member has stopped: nobody sees how they end. */
+    /** Completes all pending requests when the member stops. The outcome is unknown unless the leader reported it. */
     public void close() {
         List.copyOf(pending).forEach(p -> answer(p, unknown(p)));
     }
 
     private Packet unknown(Pending p) {
-        Packet.Transferred said = p.said;
-        return said == null
+        Packet.Transferred leaderReply = p.leaderReply;
+        return leaderReply == null
                 ? new Packet.Transferred(p.request.requestId(), node.term(), null)
-                : new Packet.Transferred(p.request.requestId(), said.term(), said.leader());
+                : new Packet.Transferred(p.request.requestId(), leaderReply.term(), leaderReply.leader());
     }
 
     private void answer(Pending p, Packet answer) {

@@ -11,8 +11,9 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader whose owner closes it finishes its own appends and hands leadership over (§3.10), so that the others need no election. It does not
- * wait for longer than one would take, nor where nobody can take over. Owned by the node's loop.
+ * Shuts a leader down gracefully: finishes its own appends, then transfers leadership (§3.10) so that the other members
+ * need not wait for an election timeout. It waits at most one election timeout, and not at all if no voter can take
+ * over. Runs on the node's event loop.
  */
 public final class ShutdownHandover {
     private final NodeContext node;
@@ -31,7 +32,7 @@ public final class ShutdownHandover {
         this.ticksLeft = node.electionTicks();
     }
 
-    /** Stops the node, now or soon. */
+    /** Stops the node, either immediately or after the transfer. */
     public void begin() {
         if (successor() != null) {
             ownSession.refuseMore("The member is closing.");
@@ -55,11 +56,11 @@ public final class ShutdownHandover {
         } else if (!isHandingOver && ownSession.isIdle()) {
             isHandingOver = true;
             Packet.Transfer request = new Packet.Transfer(node.nextRequestId(), successor, false);
-            leaderRequests.handle(request, answer -> node.stop(null)); // when it leads, or does not
+            leaderRequests.handle(request, answer -> node.stop(null)); // stop whether or not it succeeded
         }
     }
 
-    /** The voter that is connected and has most of the log; null if this member does not lead, or there is none. */
+    /** Returns the connected voter with the longest log; null if there is none or this member is not the leader. */
     private @Nullable MemberId successor() {
         return !node.leads()
                 ? null

@@ -5,38 +5,47 @@ import dev.pando.core.Outcome;
 import dev.pando.runtime.context.NodeContext;
 
 /**
- * Has a leader hand leadership over whose disk makes no progress while the others' do (D7): it would only hold its callers up, and keep in
- * memory what it can't write. Where nobody gets on without it, it stays. Owned by the node's loop.
+ * Transfers leadership away from a leader whose disk is stalled while the followers' disks make progress. Such a leader
+ * would only delay its callers and accumulate unwritten entries in memory. The leader stays if the others can't commit
+ * without it. Runs on the node's event loop.
  */
 public final class StalledLeaderMonitor {
     private final NodeContext node;
 
-    /** When the disk was asked for what it is at: which write it is. */
+    /** The start time of the current disk write, which identifies that write. */
     private long sinceNanos;
 
-    /** The last entry then, nearly. What is committed after it, the others have made durable since, alone. */
+    /**
+     * Approximately the last log index when that write began. Any later entry that is committed was made durable by the
+     * followers alone.
+     */
     private long lastIndexThen;
 
     private long commitIndex;
     private long committedNanos;
 
-    /** Before that leadership is not handed over again: whoever gets it may have to catch up first, and callers are served in between. */
-    private long againNanos;
+    /**
+     * The earliest time for the next transfer attempt. The target may need to catch up first, and callers are served
+     * between attempts.
+     */
+    private long nextAttemptNanos;
 
-    /** That it is handed over has been said of this write. */
-    private boolean isTold;
+    /** Whether the transfer has been logged for the current write. */
+    private boolean isLogged;
 
     private boolean isNeeded;
 
     public StalledLeaderMonitor(NodeContext node) {
         this.node = node;
         this.committedNanos = node.loop().nanoTime();
-        this.againNanos = committedNanos;
+        this.nextAttemptNanos = committedNanos;
     }
 
     /**
-     * @param nanos for how long the disk has been waited for, or room on it; 0 where it is not
-     * @param since when it was asked for what it is at
+     * Checks for a stalled disk.
+     *
+     * @param nanos how long the current write has waited for the disk or for disk space; 0 if none is waiting
+     * @param since when the current write began
      */
     public void tick(long nanos, long since) {
         long now = node.loop().nanoTime();
@@ -47,41 +56,44 @@ public final class StalledLeaderMonitor {
         if (!node.leads() || nanos == 0 || since != sinceNanos) {
             sinceNanos = since;
             lastIndexThen = node.core().lastIndex();
-            isTold = false;
+            isLogged = false;
         }
         long timeout = node.electionTimeoutNanos();
         isNeeded = node.leads()
                 && commitIndex < node.core().lastIndex()
-                && Math.min(nanos, now - committedNanos) > timeout; // time enough for the others
-        if (node.leads() && nanos > timeout / 2 && doOthersGetOn() && now - againNanos >= 0) {
-            againNanos = now + 2 * timeout; // an attempt takes one at most
-            handOver();
+                && Math.min(nanos, now - committedNanos) > timeout; // the followers had enough time to commit
+        if (node.leads() && nanos > timeout / 2 && areFollowersProgressing() && now - nextAttemptNanos >= 0) {
+            nextAttemptNanos = now + 2 * timeout; // an attempt takes at most one timeout
+            transferLeadership();
         }
     }
 
-    /** Where this member is so far behind that it takes nothing new, there is nothing new to tell by. */
-    private boolean doOthersGetOn() {
+    /**
+     * Whether the followers commit without this member. A leader that is too far behind accepts no new entries, so its
+     * durable index is compared instead.
+     */
+    private boolean areFollowersProgressing() {
         return commitIndex > lastIndexThen
                 || (node.isFarBehind() && commitIndex > node.core().durableIndex());
     }
 
-    private void handOver() {
-        if (!isTold) {
-            node.log().info("Leadership is handed over: this member's disk makes no progress, and the others' do.");
+    private void transferLeadership() {
+        if (!isLogged) {
+            node.log().info("Transferring leadership: this member's disk is stalled while the followers make progress.");
         }
-        boolean isFirst = !isTold;
-        isTold = true;
+        boolean isFirst = !isLogged;
+        isLogged = true;
         node.ask(id -> new Event.Transfer(id, null), outcome -> answered(outcome, isFirst));
     }
 
-    /** Whether the others have not got on without it. */
+    /** Whether commits are stalled because the followers can't form a quorum without this leader's disk. */
     public boolean isNeeded() {
         return isNeeded;
     }
 
     private void answered(Outcome outcome, boolean isFirst) {
         if (isFirst && outcome instanceof Outcome.Refused refused) {
-            node.log().info("Leadership is not handed over: {}", refused.detail());
+            node.log().info("The leadership transfer was rejected: {}", refused.detail());
         }
     }
 }

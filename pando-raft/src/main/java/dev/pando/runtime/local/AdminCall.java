@@ -11,59 +11,59 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A caller of this member wants something done to the cluster: the leader is asked for it, again and again until it is
- * answered for good or time is up. Runs on the node's loop; its future completes on another.
+ * An admin operation requested by a local caller. It is sent to the leader and retried until it succeeds, fails
+ * permanently or times out. Runs on the node's event loop; its future completes on the callback loop.
  */
 final class AdminCall {
     private final RaftNode node;
     private final EventLoop callbacks;
-    private final AdminRetryState order;
-    private final long patienceNanos;
+    private final AdminRetryState retryState;
+    private final long timeoutNanos;
     private final CompletableFuture<Void> future = new CompletableFuture<>();
 
-    /** A request is being put; what is answered meanwhile was not sent to anybody. */
-    private boolean isPutting;
+    /** Whether a request is being submitted. A rejection that arrives during submission means that nothing was sent. */
+    private boolean isSubmitting;
 
-    AdminCall(RaftNode node, EventLoop callbacks, AdminOperation order, long patienceMs) {
+    AdminCall(RaftNode node, EventLoop callbacks, AdminOperation operation, long timeoutMs) {
         this.node = node;
         this.callbacks = callbacks;
-        this.order = new AdminRetryState(order);
-        this.patienceNanos = TimeUnit.MILLISECONDS.toNanos(patienceMs);
+        this.retryState = new AdminRetryState(operation);
+        this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     }
 
-    /** Called by any thread. */
+    /** May be called from any thread. */
     CompletableFuture<Void> begin() {
         node.loop().execute(() -> {
-            node.loop().schedule(patienceNanos, this::giveUp);
+            node.loop().schedule(timeoutNanos, this::timeOut);
             ask();
         });
         return future;
     }
 
-    /** The member has stopped, for this reason if it was not closed. Called by any thread. */
+    /** Fails the call because the member stopped; the cause is null if it was closed. May be called from any thread. */
     void memberStopped(@Nullable Throwable cause) {
-        future.completeExceptionally(order.closed("The member", cause));
+        future.completeExceptionally(retryState.closed("The member", cause));
     }
 
     private void ask() {
         if (!future.isDone() && !node.isStopped()) {
-            isPutting = true;
-            node.requests().handle(order.request(node.nextRequestId()), this::answered);
-            isPutting = false;
+            isSubmitting = true;
+            node.requests().handle(retryState.request(node.nextRequestId()), this::answered);
+            isSubmitting = false;
         }
     }
 
     private void answered(Packet answer) {
         if (answer instanceof Packet.Refused refused) {
-            askAgainUnless(order.refused(refused.refusal(), !isPutting));
+            retryUnless(retryState.refused(refused.refusal(), !isSubmitting));
         } else if (answer instanceof Packet.Transferred transferred && transferred.leader() == null) {
-            askAgainUnless(order.lost("Nobody who was asked could say how it ended."));
+            retryUnless(retryState.lost("No member could report the outcome of the leadership transfer."));
         } else {
             callbacks.execute(() -> future.complete(null));
         }
     }
 
-    private void askAgainUnless(@Nullable RaftException failure) {
+    private void retryUnless(@Nullable RaftException failure) {
         if (failure != null) {
             fail(failure);
         } else {
@@ -71,9 +71,9 @@ final class AdminCall {
         }
     }
 
-    private void giveUp() {
+    private void timeOut() {
         if (!future.isDone()) {
-            fail(order.outOfTime(TimeUnit.NANOSECONDS.toMillis(patienceNanos) + " ms", ""));
+            fail(retryState.outOfTime(TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms", ""));
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Somebody's session, as a member in this process serves it. */
+/** A client session served by a member in this process. */
 final class LocalClientSession implements ClientSession {
     private static final Pattern ID = Pattern.compile("([0-9a-f]{16})-([1-9][0-9]{0,17})");
 
@@ -26,7 +26,11 @@ final class LocalClientSession implements ClientSession {
     private final long session;
     private final long opened;
 
-    /** @param opened the index of the entry that opened it */
+    /**
+     * Creates a handle for a session.
+     *
+     * @param opened the index of the entry that opened the session
+     */
     LocalClientSession(LocalMember member, long session, long opened) {
         this.member = member;
         this.session = session;
@@ -37,8 +41,8 @@ final class LocalClientSession implements ClientSession {
         Matcher matcher = ID.matcher(id);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("'" + (id.length() > 50 ? id.substring(0, 50) + "…" : id)
-                    + "' is no session: those are 16 hexadecimal digits, a dash and a number, as they were"
-                    + " given when they were opened.");
+                    + "' is not a valid session id. Use the id returned when the session was opened: 16"
+                            + " hexadecimal digits, a dash and a number.");
         }
         return new LocalClientSession(
                 member, Long.parseUnsignedLong(matcher.group(1), 16), Long.parseLong(matcher.group(2)));
@@ -51,7 +55,7 @@ final class LocalClientSession implements ClientSession {
 
     @Override
     public CompletableFuture<Void> renew() {
-        return member.relay(new ProxiedAppend(session, opened, 0, 0, List.of())).thenApply(nothing -> null);
+        return member.submit(new ProxiedAppend(session, opened, 0, 0, List.of())).thenApply(nothing -> null);
     }
 
     @Override
@@ -59,16 +63,16 @@ final class LocalClientSession implements ClientSession {
         checkNumber(firstNumber);
         if (payloads.isEmpty() || payloads.size() > REMEMBERED) {
             throw new IllegalArgumentException(
-                    "1 to " + REMEMBERED + " payloads are appended at once in a session, not " + payloads.size() + ".");
+                    "An append in a session must have 1 to " + REMEMBERED + " payloads, not " + payloads.size() + ".");
         }
-        return member.relay(new ProxiedAppend(session, opened, firstNumber, 0, List.copyOf(payloads)))
+        return member.submit(new ProxiedAppend(session, opened, firstNumber, 0, List.copyOf(payloads)))
                 .thenApply(
                         outcomes -> outcomes.stream().map(Appended.class::cast).toList());
     }
 
     private static void checkNumber(long number) {
         if (number < 1) {
-            throw new IllegalArgumentException("Numbers begin with 1, not with " + number + ".");
+            throw new IllegalArgumentException("Sequence numbers start at 1, not " + number + ".");
         }
     }
 
@@ -78,7 +82,7 @@ final class LocalClientSession implements ClientSession {
         return new Numbered<>(member.machine(type), new AtomicLong(firstNumber));
     }
 
-    /** A machine of the member, whose commands have this session's numbers. */
+    /** A state machine handle whose commands use this session's sequence numbers. */
     private final class Numbered<C, R> implements Machine<C, R> {
         private final Machine<C, R> machine;
         private final AtomicLong next;
@@ -98,7 +102,7 @@ final class LocalClientSession implements ClientSession {
             return join(submitAsync(command));
         }
 
-        /** The session sees to the time limit itself. */
+        /** Ignores the timeout argument: the session enforces its own timeout. */
         @Override
         public R submit(C command, Duration timeout) {
             return submit(command);
@@ -117,12 +121,12 @@ final class LocalClientSession implements ClientSession {
             byte[] encoded = type().commands().encode(command);
             EntryTooLargeException tooLarge = member.refusalOf(encoded.length);
             if (tooLarge != null) {
-                return CompletableFuture.failedFuture(tooLarge); // and its number goes to the next command
+                return CompletableFuture.failedFuture(tooLarge); // the sequence number stays unused for the next command
             }
             Function<List<Object>, R> result =
                     outcomes -> CommandOutcome.decode((byte[]) outcomes.get(0), type().results())
                             .get();
-            return member.relay(
+            return member.submit(
                             new ProxiedAppend(session, opened, next.getAndIncrement(), type().id(), List.of(encoded)))
                     .thenApply(result);
         }

@@ -36,18 +36,18 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The log of a member in this process. */
+/** The {@link Log} of a member in this process. */
 public final class LocalLog implements Log {
     private static final int LISTENER_BYTES = 1 << 20;
 
-    /** What a pending append holds besides its payload, roughly. */
+    /** The approximate memory overhead of a pending append, in addition to its payload. */
     private static final int OVERHEAD_BYTES = 200;
 
     private final RaftNode node;
-    private final EntryDispatcher delivery;
+    private final EntryDispatcher dispatcher;
     private final LogStore store;
     private final int maxEntryBytes;
-    private final PendingBytesLimiter room;
+    private final PendingBytesLimiter limiter;
     private final long appendTimeoutMs;
 
     private final Object lock = new Object();
@@ -55,32 +55,32 @@ public final class LocalLog implements Log {
     // Guarded by lock.
     private final List<CompletableFuture<Void>> compactions = new ArrayList<>();
 
-    /** Set before anything is refused for it. Written holding the lock. */
+    /** The reason for closing. Written under the lock, before any call is rejected because of it. */
     private volatile @Nullable RaftException closed;
 
     public LocalLog(
             RaftNode node,
-            EntryDispatcher delivery,
+            EntryDispatcher dispatcher,
             LogStore store,
             int maxEntryBytes,
             long maxPendingBytes,
             long appendTimeoutMs) {
         this.node = node;
-        this.delivery = delivery;
+        this.dispatcher = dispatcher;
         this.store = store;
         this.maxEntryBytes = maxEntryBytes;
-        this.room = new PendingBytesLimiter(maxPendingBytes);
+        this.limiter = new PendingBytesLimiter(maxPendingBytes);
         this.appendTimeoutMs = appendTimeoutMs;
     }
 
     @Override
     public long head() {
-        return node.board().lastIndex();
+        return node.statusPublisher().lastIndex();
     }
 
     @Override
     public long committed() {
-        return node.board().commitIndex();
+        return node.statusPublisher().commitIndex();
     }
 
     @Override
@@ -110,20 +110,20 @@ public final class LocalLog implements Log {
 
     @Override
     public CompletableFuture<Appended> appendAsync(byte[] payload) {
-        checkIsForUsers();
-        return submitAsync(new PendingPayload(room, payload));
+        checkNoStateMachines();
+        return submitAsync(new PendingPayload(limiter, payload));
     }
 
-    /** Where commands for a machine come from. */
+    /** Returns the factory of pending commands for a state machine. */
     <C, R> PendingCommand.Target<C, R> target(MachineType<C, R> type) {
-        return new PendingCommand.Target<>(type, room);
+        return new PendingCommand.Target<>(type, limiter);
     }
 
     <R> R submit(PendingCommand<R> command, Duration timeout) {
         check(command.payload());
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeout.toMillis());
-        awaitRoom(command.payload().length, deadlineNanos);
-        gather(command);
+        awaitCapacity(command.payload().length, deadlineNanos);
+        enqueue(command);
         try {
             return await(command, deadlineNanos);
         } catch (RuntimeException e) {
@@ -135,27 +135,27 @@ public final class LocalLog implements Log {
     <T> CompletableFuture<T> submitAsync(PendingAppend<T> append) {
         byte[] payload = append.payload();
         check(payload);
-        if (room.take(held(payload.length))) {
-            gather(append);
+        if (limiter.take(held(payload.length))) {
+            enqueue(append);
         } else {
             append.fail(new OverloadedException(
-                    "Appends of " + room.pendingBytes() + " bytes are pending, and no more than " + room.maxBytes()
-                            + " may be. Wait for some of them, then append again."));
+                    "Too many appends are pending: " + limiter.pendingBytes() + " bytes, with a limit of "
+                            + limiter.maxBytes() + ". Wait for some of them to complete, then retry."));
         }
         return append;
     }
 
     private List<Appended> appendAll(List<byte[]> payloads, long timeoutMs) {
-        checkIsForUsers();
+        checkNoStateMachines();
         payloads.forEach(this::check);
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         List<PendingPayload> appends = new ArrayList<>(payloads.size());
         List<Appended> where = new ArrayList<>(payloads.size());
         try {
             for (byte[] payload : payloads) {
-                PendingPayload append = new PendingPayload(room, payload);
-                awaitRoom(payload.length, deadlineNanos);
-                gather(append);
+                PendingPayload append = new PendingPayload(limiter, payload);
+                awaitCapacity(payload.length, deadlineNanos);
+                enqueue(append);
                 appends.add(append);
             }
             for (PendingPayload append : appends) {
@@ -166,49 +166,52 @@ public final class LocalLog implements Log {
             boolean anySent = appends.stream().anyMatch(append -> !append.withdraw());
             if (anySent && e instanceof RaftException raft && !raft.mayHaveTakenEffect()) {
                 throw new OutcomeUnknownException(
-                        "Some of the list was sent, and may be committed, once each: " + e.getMessage(), e);
+                        "Some of the payloads were sent and may be committed, each at most once: " + e.getMessage(), e);
             }
             throw e;
         }
         return where;
     }
 
-    private void checkIsForUsers() {
+    private void checkNoStateMachines() {
         if (node.machines() != null) {
             throw new IllegalStateException(
-                    "The log belongs to the machines that are registered: submit commands to these. It"
-                            + " is neither appended to nor compacted by hand.");
+                    "The log can't be appended to or compacted directly, because state machines are"
+                            + " registered. Submit commands to the state machines instead.");
         }
     }
 
     private void check(byte[] payload) {
         if (payload.length > maxEntryBytes) {
-            throw new EntryTooLargeException("The payload has " + payload.length + " bytes, and the members agree on "
-                    + maxEntryBytes + " at most. Split it, or raise maxEntryBytes on all members.");
+            throw new EntryTooLargeException("The payload is " + payload.length
+                    + " bytes, which exceeds the cluster's limit of " + maxEntryBytes
+                    + " bytes. Split it, or raise maxEntryBytes on all members.");
         }
     }
 
-    /** Takes what it has waited for. */
-    private void awaitRoom(int bytes, long deadlineNanos) {
-        while (!room.take(held(bytes))) {
+    /** Blocks until the payload fits within the limit on pending bytes, and reserves that capacity. */
+    private void awaitCapacity(int bytes, long deadlineNanos) {
+        while (!limiter.take(held(bytes))) {
             try {
-                if (!room.await(held(bytes), deadlineNanos)) {
-                    throw new NotDoneException("Too much was pending for the whole time limit; it was not appended.");
+                if (!limiter.await(held(bytes), deadlineNanos)) {
+                    throw new NotDoneException(
+                            "Timed out because too many appends were pending; the payload was not appended.");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new NotDoneException(
-                        "The thread was interrupted while it waited for room; it was not appended.", e);
+                        "The thread was interrupted while waiting for pending appends; the payload was"
+                                + " not appended.", e);
             }
         }
     }
 
-    /** There is room for it, which was taken. */
-    private void gather(PendingAppend<?> append) {
+    /** Adds the append to the next batch. Its capacity must already be reserved. */
+    private void enqueue(PendingAppend<?> append) {
         append.holds(held(append.payload().length));
-        if (!node.own().gathering().add(append)) {
+        if (!node.memberSession().gathering().add(append)) {
             RaftException reason = Objects.requireNonNull(closed);
-            append.fail(new ClosedException(reason.getMessage() + " Not appended.", reason));
+            append.fail(new ClosedException(reason.getMessage() + " The payload was not appended.", reason));
         }
     }
 
@@ -220,21 +223,21 @@ public final class LocalLog implements Log {
         return Futures.await(
                 append,
                 Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())),
-                () -> givenUp(append, "The append was not committed within its time limit", null),
-                e -> givenUp(append, "The thread was interrupted while the append was under way", e));
+                () -> abandon(append, "The append was not committed before the timeout", null),
+                e -> abandon(append, "The thread was interrupted while the append was in flight", e));
     }
 
-    private static RaftException givenUp(PendingAppend<?> append, String why, @Nullable InterruptedException cause) {
+    private static RaftException abandon(PendingAppend<?> append, String why, @Nullable InterruptedException cause) {
         RaftException failure = append.withdraw()
                 ? new NotDoneException(why + "; it was not sent yet, and will not be appended.")
-                : new OutcomeUnknownException(why + "; it was sent, and may yet be committed, once.");
+                : new OutcomeUnknownException(why + "; it was sent and may still be committed, at most once.");
         if (cause != null) {
             failure.initCause(cause);
         }
         return failure;
     }
 
-    /** Whoever waited waits no more: what was not sent never will be. */
+    /** Cancels the appends that are not sent yet, because the caller has stopped waiting. */
     private static void withdraw(List<? extends PendingAppend<?>> appends) {
         for (PendingAppend<?> append : appends) {
             if (append.withdraw()) {
@@ -243,20 +246,21 @@ public final class LocalLog implements Log {
         }
     }
 
-    /** Every append from now on fails. */
+    /** Closes the log: all later appends fail. */
     public void close(RaftException reason) {
         List<CompletableFuture<Void>> compacting;
         synchronized (lock) {
             closed = reason;
             compacting = List.copyOf(compactions);
         }
-        room.close();
-        List<PendingAppend<?>> never = node.own().gathering().close();
-        delivery.loop()
+        limiter.close();
+        List<PendingAppend<?>> unsent = node.memberSession().gathering().close();
+        dispatcher.loop()
                 .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
-                        "The member stopped while its log was compacted: the former snapshot counts, or this one.",
+                        "The member stopped during log compaction. Either the previous or the new"
+                                + " snapshot is in effect.",
                         reason))));
-        delivery.loop().execute(() -> never.forEach(append -> append.failUnsent(reason)));
+        dispatcher.loop().execute(() -> unsent.forEach(append -> append.failUnsent(reason)));
     }
 
     @Override
@@ -264,25 +268,26 @@ public final class LocalLog implements Log {
         Futures.await(
                 compactAsync(until, events),
                 Long.MAX_VALUE,
-                () -> new OutcomeUnknownException("It takes for ever."),
+                () -> new OutcomeUnknownException("Timed out waiting for log compaction."),
                 e -> new OutcomeUnknownException(
-                        "The thread was interrupted while the log was compacted, which goes on by itself.", e));
+                        "The thread was interrupted while waiting for log compaction, which continues in"
+                                + " the background.", e));
     }
 
     @Override
     public CompletableFuture<Void> compactAsync(long until, Iterable<byte[]> events) {
         if (until < 1) {
             throw new IllegalArgumentException(
-                    "The log is compacted up to an entry, which is 1 or later, not " + until + ".");
+                    "The index to compact up to must be 1 or greater, not " + until + ".");
         }
         Objects.requireNonNull(events);
-        checkIsForUsers();
+        checkNoStateMachines();
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (lock) {
             RaftException reason = closed;
             if (reason != null) {
                 return CompletableFuture.failedFuture(
-                        new ClosedException(reason.getMessage() + " Not compacted.", reason));
+                        new ClosedException(reason.getMessage() + " The log was not compacted.", reason));
             }
             compactions.add(done);
         }
@@ -291,13 +296,13 @@ public final class LocalLog implements Log {
                 compactions.removeIf(compaction -> compaction == done);
             }
         });
-        node.loop().execute(() -> node.compaction().begin(until, events, done));
+        node.loop().execute(() -> node.compactor().begin(until, events, done));
         return done;
     }
 
     @Override
     public Optional<Snapshot> snapshot() {
-        return LocalSnapshot.open(store, damage -> node.upkeep().found(damage, CorruptionListener.APPLICATION_RETRIES));
+        return LocalSnapshot.open(store, corruption -> node.repairCoordinator().found(corruption, CorruptionListener.APPLICATION_RETRIES));
     }
 
     @Override
@@ -316,12 +321,12 @@ public final class LocalLog implements Log {
     public Listener listen(long fromIndex, int bufferBytes) {
         if (fromIndex < 1 || bufferBytes < 1) {
             throw new IllegalArgumentException(
-                    "A listener begins at index 1 or later and has a buffer of 1 byte or more," + " not at " + fromIndex
-                            + " with " + bufferBytes + " bytes.");
+                    "A listener needs a start index of at least 1 and a buffer of at least 1 byte, but"
+                            + " got index " + fromIndex + " and " + bufferBytes + " bytes.");
         }
         FeedSource source = new FeedSource();
         BufferedListener listener = new BufferedListener(bufferBytes, source);
-        source.feed = delivery.feed(fromIndex, Long.MAX_VALUE, new EntryDispatcher.Sink() {
+        source.feed = dispatcher.feed(fromIndex, Long.MAX_VALUE, new EntryDispatcher.Sink() {
             @Override
             public void accept(List<LogEntry> entries) {
                 listener.accept(entries.stream().map(Entry::new).toList());
@@ -341,10 +346,10 @@ public final class LocalLog implements Log {
         if (fromIndex < 1) {
             throw new IllegalArgumentException("The log begins at index 1, not " + fromIndex + ".");
         }
-        return new EntryPublisher(delivery, fromIndex, executor);
+        return new EntryPublisher(dispatcher, fromIndex, executor);
     }
 
-    /** A feed, for a listener. */
+    /** Adapts a feed of entries to a listener's source. */
     private static final class FeedSource implements BufferedListener.Source {
         private EntryDispatcher.@Nullable Feed feed;
 

@@ -11,21 +11,21 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A machine of a member in this process. */
+/** A handle for a state machine of a member in this process. */
 final class LocalMachine<C, R> implements Machine<C, R> {
     private final MachineType<C, R> type;
     private final PendingCommand.Target<C, R> target;
     private final LocalLog log;
     private final LocalSync sync;
-    private final StateMachineRunner host;
+    private final StateMachineRunner runner;
     private final long timeoutMs;
 
-    LocalMachine(MachineType<C, R> type, LocalLog log, LocalSync sync, StateMachineRunner host, long timeoutMs) {
+    LocalMachine(MachineType<C, R> type, LocalLog log, LocalSync sync, StateMachineRunner runner, long timeoutMs) {
         this.type = type;
         this.target = log.target(type);
         this.log = log;
         this.sync = sync;
-        this.host = host;
+        this.runner = runner;
         this.timeoutMs = timeoutMs;
     }
 
@@ -63,13 +63,14 @@ final class LocalMachine<C, R> implements Machine<C, R> {
                 () -> {
                     result.cancel(false);
                     return new NoLeaderException(
-                            "The read was not answered in time: no leader confirmed it, or this member has not got that far."
-                                    + " Try again; if it stays so, see whether a majority of the voters runs.");
+                            "The read timed out: no leader confirmed it, or this member has not applied"
+                                    + " enough of the log. Try again; if the problem persists, check that a"
+                                    + " majority of the voters is running.");
                 },
                 e -> {
                     result.cancel(false);
                     return new InterruptedOperationException(
-                            "The thread was interrupted while it waited for a read. Call again.", e);
+                            "The thread was interrupted while waiting for a read. Retrying is safe.", e);
                 });
     }
 
@@ -77,18 +78,18 @@ final class LocalMachine<C, R> implements Machine<C, R> {
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
         CompletableFuture<R> result = new CompletableFuture<>();
         if (consistency == Consistency.LOCAL) {
-            host.read(target.id(), query, 0, result);
+            runner.read(target.id(), query, 0, result);
             return result;
         }
         CompletableFuture<Long> barrier = sync.barrierAsync(consistency == Consistency.LEASE);
         barrier.whenComplete((index, failure) -> {
             if (failure == null) {
-                host.read(target.id(), query, index, result);
+                runner.read(target.id(), query, index, result);
             } else {
                 result.completeExceptionally(failure);
             }
         });
-        result.whenComplete((value, failure) -> barrier.cancel(false)); // nobody waits any more
+        result.whenComplete((value, failure) -> barrier.cancel(false)); // the barrier is no longer needed
         return result;
     }
 }

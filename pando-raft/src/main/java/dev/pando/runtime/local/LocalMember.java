@@ -41,9 +41,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A member in this process: what a program holds of a {@link RaftNode}. */
+/** The {@link Member} in this process: the application's handle for a {@link RaftNode}. */
 public final class LocalMember implements Member {
-    /** For one transfer that fails, and for another that then comes about. */
+    /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
 
     private final RaftNode node;
@@ -51,21 +51,21 @@ public final class LocalMember implements Member {
     private final LocalSync sync;
     private final Peer self;
     private final boolean ephemeral;
-    private final long patienceMs;
+    private final long timeoutMs;
     private final long appendTimeoutMs;
     private final CompletableFuture<Void> closed;
     private final EventLoop callbacks;
-    private final SessionProxy relay;
+    private final SessionProxy proxy;
     private final PendingCalls waiters = new PendingCalls();
 
     public LocalMember(
             RaftNode node,
             EventLoop callbacks,
-            SessionProxy relay,
+            SessionProxy proxy,
             LocalLog log,
             LocalSync sync,
             boolean ephemeral,
-            long patienceMs,
+            long timeoutMs,
             long appendTimeoutMs,
             CompletableFuture<Void> closed) {
         this.node = node;
@@ -73,11 +73,11 @@ public final class LocalMember implements Member {
         this.sync = sync;
         this.self = new Peer(node.self(), node.advertised());
         this.ephemeral = ephemeral;
-        this.patienceMs = patienceMs;
+        this.timeoutMs = timeoutMs;
         this.appendTimeoutMs = appendTimeoutMs;
-        this.closed = closed.copy(); // given out: who completes it harms only itself
+        this.closed = closed.copy(); // a copy, so that a caller who completes it does not affect the member
         this.callbacks = callbacks;
-        this.relay = relay;
+        this.proxy = proxy;
         CompletableFuture<?> unused = closed.whenComplete((ended, cause) -> waiters.stopped());
     }
 
@@ -88,12 +88,12 @@ public final class LocalMember implements Member {
 
     @Override
     public Term term() {
-        return node.board().term();
+        return node.statusPublisher().term();
     }
 
     @Override
     public Roster roster() {
-        return node.board().roster();
+        return node.statusPublisher().roster();
     }
 
     @Override
@@ -108,12 +108,12 @@ public final class LocalMember implements Member {
 
     @Override
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
-        StateMachineRunner host = node.machines();
-        if (host == null || !node.registry().isRegistered(type)) {
-            throw new IllegalArgumentException("Member " + self + " has no machine '" + type.name()
-                    + "': register it with RaftOptions.machine, on all members, before they start.");
+        StateMachineRunner runner = node.machines();
+        if (runner == null || !node.registry().isRegistered(type)) {
+            throw new IllegalArgumentException("Member " + self + " has no state machine '" + type.name()
+                    + "'. Register it with RaftOptions.machine on all members before they start.");
         }
-        return new LocalMachine<>(type, log, sync, host, appendTimeoutMs);
+        return new LocalMachine<>(type, log, sync, runner, appendTimeoutMs);
     }
 
     @Override
@@ -121,46 +121,48 @@ public final class LocalMember implements Member {
         Futures.await(
                 skipAsync(index),
                 2 * appendTimeoutMs,
-                () -> new OutcomeUnknownException("No answer came in time: the command may be skipped yet. Look at the"
-                        + " status, and call it again if the machines are still halted."),
+                () -> new OutcomeUnknownException(
+                        "The skip request timed out; the command may still be skipped. Check the status, and"
+                        + " retry if the state machines are still halted."),
                 e -> new OutcomeUnknownException(
-                        "The thread was interrupted while it waited: the command may be skipped yet.", e));
+                        "The thread was interrupted while waiting; the command may still be skipped.", e));
     }
 
     @Override
     public CompletableFuture<Void> skipAsync(long index) {
-        PendingCommand<String> order = skipping(index);
+        PendingCommand<String> operation = skipping(index);
         return clusterStatus().thenCompose(status -> {
             boolean isLeaders = status.leader().equals(Optional.of(status.self()));
             if (!isLeaders) {
                 return CompletableFuture.failedFuture(new NotDoneException(
-                        "No leader could be asked; entry " + index + " is not skipped. Try again."));
+                        "No leader could be reached, so entry " + index + " was not skipped. Try again."));
             }
             long haltedIndex =
                     status.machines().map(MachinesStatus::haltedIndex).orElse(0L);
             if (haltedIndex != index) {
                 return CompletableFuture.failedFuture(
-                        new NotDoneException("The machines of the leader are not halted at "
+                        new NotDoneException(
+                                "Nothing was skipped, because the leader's state machines are not halted at "
                                 + index
-                                + ": what has halted this member's may be a matter of this member alone, and nothing is"
-                                + " skipped. See to the cause and resume the member, or replace it."));
+                                + ". The failure may be local to this member. Fix the cause and resume the member,"
+                                + " or replace it."));
             }
-            return log.submitAsync(order).thenApply(said -> null);
+            return log.submitAsync(operation).thenApply(result -> null);
         });
     }
 
     private PendingCommand<String> skipping(long index) {
-        StateMachineRunner host = node.machines();
-        if (host == null) {
-            throw new IllegalArgumentException("Member " + self + " has no machines.");
+        StateMachineRunner runner = node.machines();
+        if (runner == null) {
+            throw new IllegalArgumentException("Member " + self + " has no state machines.");
         }
-        host.checkIsHaltedAt(index);
+        runner.checkIsHaltedAt(index);
         return log.target(SkipRegistry.TYPE).pending(index);
     }
 
     @Override
     public Status status() {
-        return node.board().status();
+        return node.statusPublisher().status();
     }
 
     @Override
@@ -169,8 +171,8 @@ public final class LocalMember implements Member {
         node.loop().execute(() -> {
             Packet.Status request = new Packet.Status(node.nextRequestId(), false);
             node.requests().handle(request, answer -> {
-                Status said = answer instanceof Packet.StatusReply reply ? StatusPackets.status(reply) : status();
-                callbacks.execute(() -> future.complete(said));
+                Status result = answer instanceof Packet.StatusReply reply ? StatusPackets.status(reply) : status();
+                callbacks.execute(() -> future.complete(result));
             });
         });
         waiters.add(future, () -> future.complete(status()));
@@ -179,11 +181,11 @@ public final class LocalMember implements Member {
 
     @Override
     public CompletableFuture<ClientSession> openClientSession(Duration timeToLive) {
-        long session = relay.drawSession();
-        CompletableFuture<Long> opened = relay.open(session, timeToLive.toMillis());
+        long session = proxy.newSessionId();
+        CompletableFuture<Long> opened = proxy.open(session, timeToLive.toMillis());
         waiters.add(
                 opened,
-                () -> opened.completeExceptionally(new ClosedException("The member is closed. Ask another one.")));
+                () -> opened.completeExceptionally(new ClosedException("The member is closed. Use another member.")));
         return opened.thenApply(index -> new LocalClientSession(this, session, index));
     }
 
@@ -192,71 +194,72 @@ public final class LocalMember implements Member {
         return LocalClientSession.parse(this, id);
     }
 
-    /** Null for a payload that is not too large. */
+    /** Returns the error for a payload that is too large, or null if the size is allowed. */
     @Nullable EntryTooLargeException refusalOf(int bytes) {
         return bytes <= node.maxEntryBytes()
                 ? null
-                : new EntryTooLargeException("A payload has " + bytes + " bytes, and the members agree on "
-                        + node.maxEntryBytes() + " at most. Nothing was appended.");
+                : new EntryTooLargeException("A payload is " + bytes
+                        + " bytes, which exceeds the cluster's limit of " + node.maxEntryBytes()
+                        + " bytes. Nothing was appended.");
     }
 
-    /** Has something done in somebody's session; gives what came of each payload. */
-    CompletableFuture<List<Object>> relay(ProxiedAppend relayed) {
-        CompletableFuture<List<Object>> outcomes = relayed.result();
-        EntryTooLargeException tooLarge = refusalOf(relayed.largest());
+    /** Submits an append in a client session and returns the outcome of each payload. */
+    CompletableFuture<List<Object>> submit(ProxiedAppend append) {
+        CompletableFuture<List<Object>> outcomes = append.result();
+        EntryTooLargeException tooLarge = refusalOf(append.largest());
         if (tooLarge != null) {
             return CompletableFuture.failedFuture(tooLarge);
         }
         waiters.add(
                 outcomes,
                 () -> outcomes.completeExceptionally(new OutcomeUnknownException(
-                        "The member was closed before it had an answer: it may have taken effect, once, or may yet."
-                                + " Send the same to another one.")));
-        relay.begin(relayed);
+                        "The member was closed before the request completed. It may have taken effect or"
+                                + " may still do so, at most once. Send the same request to another member.")));
+        proxy.begin(append);
         return outcomes;
     }
 
     @Override
     public Subscription onTerm(Consumer<Term> consumer) {
-        return node.board().onTerm(consumer);
+        return node.statusPublisher().onTerm(consumer);
     }
 
     @Override
     public Subscription onEvent(Consumer<MemberEvent> consumer) {
-        return node.observation().chronicle().watch(consumer);
+        return node.monitor().chronicle().watch(consumer);
     }
 
     @Override
     public Subscription onRoster(Consumer<Roster> consumer) {
-        return node.board().onRoster(consumer);
+        return node.statusPublisher().onRoster(consumer);
     }
 
     @Override
     public void leave() {
         await(
                 leaveAsync(),
-                2 * patienceMs,
-                "The member did not leave in time: it may be a member or not. Call it again.");
+                2 * timeoutMs,
+                "Leaving the cluster timed out; the member may or may not still belong to it. Call leave() again.");
     }
 
     @Override
     public CompletableFuture<Void> leaveAsync() {
         CompletableFuture<Void> left = new CompletableFuture<>();
         node.loop().execute(() -> {
-            node.tenure().leave().whenComplete((done, failure) -> {
+            node.lifecycle().leave().whenComplete((done, failure) -> {
                 if (failure != null) {
                     left.completeExceptionally(failure);
                 }
             });
         });
-        // However the member ends, whoever waits hears of it.
+        // Complete the future however the member stops.
         closed.whenComplete((ended, cause) -> {
-            MembershipLifecycle tenure = node.tenure();
-            if (tenure.hasLeft()) {
+            MembershipLifecycle lifecycle = node.lifecycle();
+            if (lifecycle.hasLeft()) {
                 left.complete(null);
-            } else if (tenure.hasAskedToLeave()) {
+            } else if (lifecycle.hasAskedToLeave()) {
                 left.completeExceptionally(new OutcomeUnknownException(
-                        "The member was closed while it left: it may still belong to the cluster, or not.", cause));
+                        "The member was closed while leaving; it may or may not still belong to the cluster.", cause));
             } else {
                 left.completeExceptionally(new ClosedException("The member is closed: it did not leave.", cause));
             }
@@ -266,108 +269,108 @@ public final class LocalMember implements Member {
 
     @Override
     public void remove(MemberId member) {
-        awaitAnswer(removeAsync(member), patienceMs);
+        awaitAnswer(removeAsync(member), timeoutMs);
     }
 
     @Override
     public CompletableFuture<Void> removeAsync(MemberId member) {
         if (Objects.requireNonNull(member).equals(self.id())) {
             return CompletableFuture.failedFuture(new NotDoneException("Member " + self
-                    + " is the one that was asked, and can't remove itself by remove: call leave(), which hands"
-                    + " leadership over first, finishes its appends, and closes it."));
+                    + " can't remove itself with remove(). Call leave() instead, which transfers leadership,"
+                    + " finishes the member's appends and closes it."));
         }
-        return ask(AdminOperation.removal(member), patienceMs);
+        return ask(AdminOperation.removal(member), timeoutMs);
     }
 
     @Override
     public void reconfigure(Reconfiguration wanted) {
-        awaitAnswer(reconfigureAsync(wanted), patienceMs);
+        awaitAnswer(reconfigureAsync(wanted), timeoutMs);
     }
 
     @Override
     public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
-        return ask(AdminOperation.reconfiguration(Objects.requireNonNull(wanted)), patienceMs);
+        return ask(AdminOperation.reconfiguration(Objects.requireNonNull(wanted)), timeoutMs);
     }
 
     @Override
     public void transferLeadership() {
-        awaitAnswer(transferLeadershipAsync(), transferPatienceMs());
+        awaitAnswer(transferLeadershipAsync(), transferTimeoutMs());
     }
 
     @Override
     public void transferLeadership(MemberId target) {
-        awaitAnswer(transferLeadershipAsync(target), transferPatienceMs());
+        awaitAnswer(transferLeadershipAsync(target), transferTimeoutMs());
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync() {
-        return ask(AdminOperation.transfer(null), transferPatienceMs());
+        return ask(AdminOperation.transfer(null), transferTimeoutMs());
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
-        return ask(AdminOperation.transfer(Objects.requireNonNull(target)), transferPatienceMs());
+        return ask(AdminOperation.transfer(Objects.requireNonNull(target)), transferTimeoutMs());
     }
 
-    private long transferPatienceMs() {
+    private long transferTimeoutMs() {
         return (long) TRANSFER_ELECTION_TIMEOUTS * node.electionTimeoutMs();
     }
 
-    private CompletableFuture<Void> ask(AdminOperation order, long limitMs) {
-        AdminCall asking = new AdminCall(node, callbacks, order, limitMs);
-        CompletableFuture<Void> answer = asking.begin();
-        waiters.add(answer, () -> asking.memberStopped(causeOfEnd()));
+    private CompletableFuture<Void> ask(AdminOperation operation, long limitMs) {
+        AdminCall call = new AdminCall(node, callbacks, operation, limitMs);
+        CompletableFuture<Void> answer = call.begin();
+        waiters.add(answer, () -> call.memberStopped(stopCause()));
         return answer;
     }
 
-    /** Null if it was closed by its owner, or runs. */
-    private @Nullable Throwable causeOfEnd() {
+    /** Returns the failure that stopped the member; null if it is running or was closed normally. */
+    private @Nullable Throwable stopCause() {
         return closed.isDone() ? closed.handle((done, cause) -> cause).join() : null;
     }
 
-    /** What is asked of the leader ends by itself in time, unless this member's loop stands still. */
+    /** Waits for an admin operation. The operation times out by itself unless this member's event loop is stalled. */
     private static void awaitAnswer(CompletableFuture<Void> answer, long limitMs) {
         Futures.await(
                 answer,
                 2 * limitMs,
                 () -> new OutcomeUnknownException(
-                        "This member did not answer in time: what was asked may have come about, or may yet. Ask"
-                                + " again."),
+                        "This member did not respond in time. The operation may have taken effect or may"
+                                + " still do so. Retry it."),
                 e -> new OutcomeUnknownException(
-                        "The thread was interrupted while it waited for the answer: what was asked may have come about,"
-                                + " or may yet.",
+                        "The thread was interrupted while waiting for the response. The operation may"
+                                + " have taken effect or may still do so.",
                         e));
     }
 
     @Override
     public void close() {
         if (ephemeral && !closed.isDone()) {
-            leaveAsWellAsItCan();
+            tryToLeave();
         }
-        node.loop().execute(node.tenure()::retire);
+        node.loop().execute(node.lifecycle()::retire);
         await(
                 closed.handle((done, cause) -> null),
-                patienceMs,
-                "The member did not stop in time: a write to its disk may hang. It goes on stopping.");
+                timeoutMs,
+                "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background.");
     }
 
-    /** Stops it without leaving, and without handing anything over. */
+    /** Stops the member without leaving the cluster or transferring leadership. */
     public void closeAtOnce() {
         node.loop().execute(() -> node.stop(null));
-        await(closed.handle((done, cause) -> null), patienceMs, "The member did not stop in time.");
+        await(closed.handle((done, cause) -> null), timeoutMs, "The member did not stop in time.");
     }
 
-    /** What the addresses said that it tried to join through. */
+    /** Describes the errors from the addresses that this member tried to join through. */
     public String joinComplaints() {
-        return node.tenure().joinComplaints();
+        return node.lifecycle().joinComplaints();
     }
 
-    private void leaveAsWellAsItCan() {
+    private void tryToLeave() {
         try {
-            await(leaveAsync(), 2L * node.electionTimeoutMs(), "No time to leave.");
+            await(leaveAsync(), 2L * node.electionTimeoutMs(), "Leaving the cluster timed out.");
         } catch (RaftException e) {
-            // It can't be reached, or is the last: then there is nothing to leave.
-            node.log().info("The member closes without having left: {}", e.getMessage());
+            // The cluster is unreachable, or this is its last member and there is nothing to leave.
+            node.log().info("Closing the member without leaving the cluster: {}", e.getMessage());
         }
     }
 
@@ -382,6 +385,6 @@ public final class LocalMember implements Member {
                 timeoutMs,
                 () -> new OutcomeUnknownException(onTimeout),
                 e -> new InterruptedOperationException(
-                        "The thread was interrupted while it waited for the member to stop. Call again.", e));
+                        "The thread was interrupted while waiting for the member to stop. Retrying is safe.", e));
     }
 }

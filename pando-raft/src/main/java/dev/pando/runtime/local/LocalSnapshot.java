@@ -16,34 +16,34 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A member's snapshot, as its user reads it. */
+/** The application's read handle for a member's snapshot. */
 final class LocalSnapshot implements Snapshot {
     private final SnapshotStore.Reader reader;
-    private final Consumer<CorruptLogException> onDamage;
+    private final Consumer<CorruptLogException> onCorruption;
     private boolean isTaken;
 
-    private LocalSnapshot(SnapshotStore.Reader reader, Consumer<CorruptLogException> onDamage) {
+    private LocalSnapshot(SnapshotStore.Reader reader, Consumer<CorruptLogException> onCorruption) {
         this.reader = reader;
-        this.onDamage = onDamage;
+        this.onCorruption = onCorruption;
     }
 
     /**
-     * The current one; empty if there is none.
+     * Opens the current snapshot; empty if there is none.
      *
-     * @param onDamage told if it is damaged, now or when more of it is read; by whoever reads it
+     * @param onCorruption called on the reading thread if corruption is found, now or during a later read
      */
-    static Optional<Snapshot> open(LogStore store, Consumer<CorruptLogException> onDamage) {
+    static Optional<Snapshot> open(LogStore store, Consumer<CorruptLogException> onCorruption) {
         try {
             SnapshotStore.Reader reader = store.snapshots().open();
-            return reader == null ? Optional.empty() : Optional.of(new LocalSnapshot(reader, onDamage));
+            return reader == null ? Optional.empty() : Optional.of(new LocalSnapshot(reader, onCorruption));
         } catch (IOException e) {
-            throw unreadable(e, onDamage);
+            throw unreadable(e, onCorruption);
         }
     }
 
-    private static StorageFailedException unreadable(IOException e, Consumer<CorruptLogException> onDamage) {
-        if (e instanceof CorruptLogException damage) {
-            onDamage.accept(damage);
+    private static StorageFailedException unreadable(IOException e, Consumer<CorruptLogException> onCorruption) {
+        if (e instanceof CorruptLogException corruption) {
+            onCorruption.accept(corruption);
         }
         return new StorageFailedException("The snapshot can't be read: " + e.getMessage(), e);
     }
@@ -61,18 +61,19 @@ final class LocalSnapshot implements Snapshot {
     @Override
     public Iterator<byte[]> iterator() {
         if (isTaken) {
-            throw new IllegalStateException("A snapshot is gone through once; open it anew.");
+            throw new IllegalStateException("A snapshot can be iterated only once. Open it again.");
         }
         isTaken = true;
         try {
             SnapshotCodec.Input content = new SnapshotCodec.Input(reader);
             SessionTable unused = content.sessions();
             if (content.isOfMachines()) {
-                throw new IllegalStateException("The snapshot holds the state of machines, which alone can read it.");
+                throw new IllegalStateException(
+                        "The snapshot holds state machine data, which only the state machines can read.");
             }
             return new Events(content);
         } catch (IOException e) {
-            throw unreadable(e, onDamage);
+            throw unreadable(e, onCorruption);
         }
     }
 
@@ -81,14 +82,14 @@ final class LocalSnapshot implements Snapshot {
         try {
             reader.close();
         } catch (IOException e) {
-            throw unreadable(e, onDamage);
+            throw unreadable(e, onCorruption);
         }
     }
 
     private final class Events implements Iterator<byte[]> {
         private final SnapshotCodec.Input content;
         private byte @Nullable [] ahead;
-        private boolean isOver;
+        private boolean isExhausted;
 
         Events(SnapshotCodec.Input content) {
             this.content = content;
@@ -96,13 +97,13 @@ final class LocalSnapshot implements Snapshot {
 
         @Override
         public boolean hasNext() {
-            if (ahead == null && !isOver) {
+            if (ahead == null && !isExhausted) {
                 try {
                     ahead = content.event();
                 } catch (IOException e) {
-                    throw unreadable(e, onDamage);
+                    throw unreadable(e, onCorruption);
                 }
-                isOver = ahead == null;
+                isExhausted = ahead == null;
             }
             return ahead != null;
         }
@@ -118,7 +119,7 @@ final class LocalSnapshot implements Snapshot {
         }
     }
 
-    /** A snapshot, if there is one, and what comes after it. */
+    /** The snapshot, if there is one, and the entries after it. */
     record WithEntries(Optional<Snapshot> snapshot, Listener entries) implements Replay {
         @Override
         public void close() {

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The synchroniser of a member in this process. */
+/** The {@link Sync} of a member in this process: read barriers and waiting for applied indexes. */
 public final class LocalSync implements Sync {
     private final RaftNode node;
     private final EventLoop callbacks;
@@ -33,11 +33,11 @@ public final class LocalSync implements Sync {
     private long acked;
     private final TreeMap<Long, List<CompletableFuture<Void>>> awaiting = new TreeMap<>();
 
-    /** Those for which the node has yet to ask. */
-    private final Map<Boolean, List<CompletableFuture<Long>>> unasked = new HashMap<>();
+    /** Barriers that have no ReadIndex request yet, keyed by whether a lease read suffices. */
+    private final Map<Boolean, List<CompletableFuture<Long>>> queued = new HashMap<>();
 
-    /** Those for which it asks, as they go together. */
-    private final Set<List<CompletableFuture<Long>>> asked = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** Batches of barriers whose ReadIndex request is in flight. */
+    private final Set<List<CompletableFuture<Long>>> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private @Nullable RaftException closed;
 
@@ -68,13 +68,13 @@ public final class LocalSync implements Sync {
                 () -> {
                     barrier.cancel(false);
                     return new NoLeaderException(
-                            "No leader confirmed the barrier in time. Try again; if it stays so, see"
-                                    + " whether a majority of the voters runs.");
+                            "No leader confirmed the barrier in time. Try again; if the problem"
+                                    + " persists, check that a majority of the voters is running.");
                 },
                 e -> {
                     barrier.cancel(false);
                     return new InterruptedOperationException(
-                            "The thread was interrupted while it waited for a barrier. Call again.", e);
+                            "The thread was interrupted while waiting for a barrier. Retrying is safe.", e);
                 });
     }
 
@@ -83,7 +83,11 @@ public final class LocalSync implements Sync {
         return barrierAsync(false);
     }
 
-    /** @param leaseSuffices whether the leader may answer by its lease */
+    /**
+     * Requests a read barrier.
+     *
+     * @param leaseSuffices whether the leader may respond from its lease
+     */
     CompletableFuture<Long> barrierAsync(boolean leaseSuffices) {
         CompletableFuture<Long> barrier = new CompletableFuture<>();
         boolean isFirst;
@@ -91,9 +95,9 @@ public final class LocalSync implements Sync {
             if (closed != null) {
                 return CompletableFuture.failedFuture(new ClosedException("The member has stopped.", closed));
             }
-            List<CompletableFuture<Long>> together = unasked.computeIfAbsent(leaseSuffices, kind -> new ArrayList<>());
-            isFirst = together.isEmpty();
-            together.add(barrier);
+            List<CompletableFuture<Long>> batch = queued.computeIfAbsent(leaseSuffices, kind -> new ArrayList<>());
+            isFirst = batch.isEmpty();
+            batch.add(barrier);
         }
         if (isFirst) {
             node.loop().execute(() -> ask(leaseSuffices));
@@ -101,40 +105,40 @@ public final class LocalSync implements Sync {
         return barrier;
     }
 
-    /** Asks for all that have come by now. On the node's loop. */
+    /** Sends one request for all barriers queued so far. Runs on the node's event loop. */
     private void ask(boolean leaseSuffices) {
-        List<CompletableFuture<Long>> together;
+        List<CompletableFuture<Long>> batch;
         synchronized (lock) {
-            together = unasked.remove(leaseSuffices);
-            if (together == null) {
+            batch = queued.remove(leaseSuffices);
+            if (batch == null) {
                 return; // the member has stopped
             }
-            asked.add(together);
+            inFlight.add(batch);
         }
-        ask(together, leaseSuffices);
+        ask(batch, leaseSuffices);
     }
 
-    /** Again and again, until a leader answers or nobody waits any more. */
-    private void ask(List<CompletableFuture<Long>> together, boolean leaseSuffices) {
-        if (together.stream().allMatch(CompletableFuture::isDone)) {
-            forget(together);
+    /** Retries until a leader responds or no caller is waiting any more. */
+    private void ask(List<CompletableFuture<Long>> batch, boolean leaseSuffices) {
+        if (batch.stream().allMatch(CompletableFuture::isDone)) {
+            forget(batch);
             return;
         }
         node.requests().handle(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), answer -> {
             if (answer instanceof Packet.ReadIndexReply reply) {
                 callbacks.execute(() -> {
-                    together.forEach(barrier -> barrier.complete(reply.index()));
-                    forget(together);
+                    batch.forEach(barrier -> barrier.complete(reply.index()));
+                    forget(batch);
                 });
             } else {
-                node.loop().schedule(node.electionTimeoutNanos() / 20, () -> ask(together, leaseSuffices));
+                node.loop().schedule(node.electionTimeoutNanos() / 20, () -> ask(batch, leaseSuffices));
             }
         });
     }
 
-    private void forget(List<CompletableFuture<Long>> together) {
+    private void forget(List<CompletableFuture<Long>> batch) {
         synchronized (lock) {
-            asked.remove(together);
+            inFlight.remove(batch);
         }
     }
 
@@ -151,13 +155,14 @@ public final class LocalSync implements Sync {
                 timeout.toMillis(),
                 () -> {
                     reached.cancel(false);
-                    return new NotDoneException("Index " + index + " was not acknowledged as applied in time; "
-                            + acked() + " is. Is what applies the log still running, and does it call ack?");
+                    return new NotDoneException("Index " + index
+                            + " was not acknowledged as applied in time; the highest acknowledged index is "
+                            + acked() + ". Check that the code that applies the log is running and calls ack().");
                 },
                 e -> {
                     reached.cancel(false);
                     return new InterruptedOperationException(
-                            "The thread was interrupted while it waited for index " + index + ". Call again.", e);
+                            "The thread was interrupted while waiting for index " + index + ". Retrying is safe.", e);
                 });
     }
 
@@ -177,7 +182,7 @@ public final class LocalSync implements Sync {
         }
     }
 
-    /** Nobody waits any more. */
+    /** Removes a waiter that has completed or was cancelled. */
     private void forget(long index, CompletableFuture<Void> future) {
         synchronized (lock) {
             List<CompletableFuture<Void>> same = awaiting.get(index);
@@ -202,11 +207,11 @@ public final class LocalSync implements Sync {
         synchronized (lock) {
             closed = cause;
             awaiting.values().forEach(waiting::addAll);
-            unasked.values().forEach(waiting::addAll);
-            asked.forEach(waiting::addAll);
+            queued.values().forEach(waiting::addAll);
+            inFlight.forEach(waiting::addAll);
             awaiting.clear();
-            unasked.clear();
-            asked.clear();
+            queued.clear();
+            inFlight.clear();
         }
         callbacks.execute(() -> waiting.forEach(future -> future.completeExceptionally(cause)));
     }

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who may connect to this member, and brings what they say to the node's loop. Called by the transport's
- * threads; refuses everybody until a node is attached.
+ * Validates the handshake of inbound connections and passes their packets to the node's event loop. Called on the
+ * transport's threads. Rejects all connections until a node is attached.
  */
 public final class ConnectionAcceptor implements Transport.Acceptor {
     private final long incarnation;
@@ -26,15 +26,17 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     private volatile @Nullable RaftNode node;
 
     /**
-     * @param incarnation this process's
-     * @param highestLevel the highest protocol level that this member speaks
+     * Creates an acceptor with no node attached.
+     *
+     * @param incarnation the random id of this process
+     * @param highestLevel the highest protocol level that this member supports
      */
     public ConnectionAcceptor(long incarnation, int highestLevel) {
         this.highestLevel = highestLevel;
         this.incarnation = incarnation;
     }
 
-    /** From now on connections are welcome. */
+    /** Starts accepting connections for the node. */
     public void attach(RaftNode attached) {
         node = attached;
     }
@@ -48,10 +50,11 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     public Verdict greet(Hello hello) {
         RaftNode here = node;
         if (hello.incarnation() == incarnation) {
-            return new Verdict.Refusal(Verdict.Code.ITSELF, "A member has no need to connect to itself.");
+            return new Verdict.Refusal(Verdict.Code.ITSELF,
+                    "The connection was rejected because the member connected to itself.");
         }
         if (here == null) {
-            return new Verdict.Refusal(Verdict.Code.CLOSED, "The member is only just starting; try again.");
+            return new Verdict.Refusal(Verdict.Code.CLOSED, "The member is still starting. Retry shortly.");
         }
         Verdict.Refusal refusal = refuse(here, hello);
         return refusal != null
@@ -71,15 +74,15 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         if (hello.expected() != null && !hello.expected().equals(here.self())) {
             return new Verdict.Refusal(
                     Verdict.Code.OTHER_MEMBER,
-                    "Here is member " + here.self() + ", not " + hello.expected() + ": the address has another member"
-                            + " now.");
+                    "This address now belongs to member " + here.self() + ", not to the expected member "
+                            + hello.expected() + ".");
         }
         boolean anyClusterWillDo = sender == null && hello.cluster().equals(ClusterId.UNKNOWN);
         if (!anyClusterWillDo && !hello.cluster().equals(cluster)) {
             return cluster.equals(ClusterId.UNKNOWN)
                     ? new Verdict.Refusal(
                             Verdict.Code.CLOSED,
-                            "Member " + here.self().brief() + " belongs to no cluster yet; try again.")
+                            "Member " + here.self().brief() + " belongs to no cluster yet. Retry shortly.")
                     : new Verdict.Refusal(
                             Verdict.Code.OTHER_CLUSTER,
                             "Member " + here.self().brief() + " belongs to cluster " + cluster + ", not to cluster "
@@ -88,7 +91,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         return refuseOptions(here, hello, sender);
     }
 
-    /** Members, and those that are about to become some, must fit this one's level and options; clients say no options. */
+    /** Checks that a member or joining member has a compatible protocol level and options. Clients send no options. */
     private static Verdict.@Nullable Refusal refuseOptions(RaftNode here, Hello hello, @Nullable MemberId sender) {
         if (sender == null && hello.maxEntryBytes() == 0) {
             return null;
@@ -103,8 +106,9 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         if (hello.maxEntryBytes() != here.maxEntryBytes() || hello.electionTimeoutMs() != here.electionTimeoutMs()) {
             return new Verdict.Refusal(
                     Verdict.Code.OPTIONS,
-                    ("Members must agree on their options: the largest entry (maxEntryBytes) is %d bytes here and %d"
-                                    + " there, the election timeout %d ms here and %d ms there.")
+                    ("All members must use the same options. The maximum entry size (maxEntryBytes) is %d"
+                            + " bytes on the accepting member and %d on the connecting member; the election"
+                            + " timeout is %d ms and %d ms respectively.")
                             .formatted(
                                     here.maxEntryBytes(),
                                     hello.maxEntryBytes(),
@@ -114,15 +118,18 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         return null;
     }
 
-    /** Who was removed while it was away can't be told so in any other way: it gets no log to read it in. */
+    /**
+     * Rejects a member whose protocol level is too low. If it was removed while offline, only this message can tell it
+     * so, because it receives no log entries.
+     */
     private static Verdict.Refusal tooOld(RaftNode here, Hello hello, @Nullable MemberId sender) {
         String detail =
                 "This cluster has reached protocol level " + here.level().committed()
-                        + ", and you know level " + hello.maxLevel()
-                        + " at most: run a newer version of Pando, which is not held back (maxProtocolLevel).";
-        if (sender != null && !isMember(here.board().roster(), sender)) {
+                        + ", but the connecting member supports at most level " + hello.maxLevel()
+                        + ". Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel.";
+        if (sender != null && !isMember(here.statusPublisher().roster(), sender)) {
             detail += " Member " + sender.brief()
-                    + " is not among the cluster's members: if it was removed, join as a new one instead.";
+                    + " is not among the cluster's members: if it was removed, join as a new member instead.";
         }
         return new Verdict.Refusal(Verdict.Code.LEVEL, detail);
     }
@@ -133,10 +140,10 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                 .anyMatch(peer -> peer.id().equals(id));
     }
 
-    /** Of two processes that are one member, the one that answers at its address goes on. */
+    /** Rejects a duplicate process. If two processes have one member id, the one at the member's address continues. */
     private static Verdict.@Nullable Refusal refuseCopies(RaftNode here, Hello hello, MemberId sender) {
         if (here.self().equals(sender)) {
-            return copy("Member " + sender + " runs at " + here.advertised());
+            return copy("Member " + sender + " is already running at " + here.advertised());
         }
         return switch (here.processes().greet(sender, hello.incarnation())) {
             case WELCOME -> null;
@@ -144,55 +151,58 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                 here.loop().execute(() -> here.findOut(sender, hello.incarnation()));
                 yield new Verdict.Refusal(
                         Verdict.Code.CLOSED,
-                        "Another process was member " + sender.brief() + " a moment ago. Whether it still is, is being"
-                                + " asked; try again.");
+                        "Another process was recently connected as member " + sender.brief()
+                                + ". Checking whether it is still running; retry shortly.");
             }
-            case COPY -> copy("Member " + sender + " runs at the address where its cluster knows it");
+            case COPY -> copy("Member " + sender + " is already running at its registered address");
         };
     }
 
     private static Verdict.Refusal copy(String where) {
         return new Verdict.Refusal(
                 Verdict.Code.COPY,
-                where + ", and this is a second process of it: a data directory must not be used twice, nor copied.");
+                where + ", and this is a second process with the same member id. A data directory must not be"
+                        + " used twice or copied.");
     }
 
     @Override
     public ConnectionHandler accepted(Connection connection, Hello hello) {
         RaftNode here = node;
         if (here == null) {
-            throw new IllegalStateException("Nobody was welcomed yet.");
+            throw new IllegalStateException("A connection was accepted before a node was attached.");
         }
         RemotePrincipal caller = RemotePrincipal.of(hello);
         if (caller.equals(RemotePrincipal.CLIENT)) {
             ClientConnection client = new ClientConnection(
-                    connection, (known, id) -> here.appends().detach(id, known));
+                    connection, (wrapped, id) -> here.appends().detach(id, wrapped));
             return handler(here, caller, client, client::heard);
         }
         return handler(here, caller, connection, packet -> packet);
     }
 
     /**
-     * @param known the connection, as the node is to see it
-     * @param heard what came over it, as the node is to hear it
+     * Creates the handler that passes a connection's packets to the node's event loop.
+     *
+     * @param wrapped the connection, or the wrapper that the node uses for it
+     * @param translate translates each received packet before the node handles it
      */
     private static ConnectionHandler handler(
-            RaftNode here, RemotePrincipal caller, Connection known, UnaryOperator<Packet> heard) {
-        here.loop().execute(() -> here.dispatch().opened(caller, known));
+            RaftNode here, RemotePrincipal caller, Connection wrapped, UnaryOperator<Packet> translate) {
+        here.loop().execute(() -> here.packetRouter().opened(caller, wrapped));
         return PeerConnections.on(here.loop(), new ConnectionHandler() {
             @Override
             public void opened(Connection opened, Verdict.Welcome welcome) {
-                // Only for the end that connected.
+                // Called only on the side that initiated the connection.
             }
 
             @Override
             public void received(Connection from, long group, Packet packet) {
-                here.dispatch().received(known, caller, group, heard.apply(packet));
+                here.packetRouter().received(wrapped, caller, group, translate.apply(packet));
             }
 
             @Override
             public void closed(Connection old, CloseReason reason) {
-                here.dispatch().closed(caller, known);
+                here.packetRouter().closed(caller, wrapped);
             }
         });
     }

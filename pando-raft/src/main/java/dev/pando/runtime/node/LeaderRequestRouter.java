@@ -15,9 +15,9 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
- * Requests that the leader answers: read index, joining, changes of the membership, transfers, status. They come from this
- * member itself, from clients and joiners, or from members that forward them; a member that does not lead forwards them
- * one hop. Owned by the node's loop.
+ * Routes the requests that only the leader can serve: read index, join, membership change, leadership transfer and
+ * status. They come from this member, clients, joining members or forwarding members. A member that is not the leader
+ * forwards them at most one hop. Runs on the node's event loop.
  */
 public final class LeaderRequestRouter implements LeaderRequests {
     private final RaftNode node;
@@ -26,17 +26,17 @@ public final class LeaderRequestRouter implements LeaderRequests {
     private final ReadIndexBatcher byQuorum;
     private final ReadIndexBatcher byLease;
 
-    /** What was forwarded to the leader, by the id it was given for that. */
+    /** Requests forwarded to the leader, keyed by the request id that they were forwarded with. */
     private final Map<Long, Forwarded> forwarded = new TreeMap<>();
 
     private long now;
 
     /**
-     * A request that waits for the leader's answer.
+     * A request that waits for the leader's response.
      *
-     * @param request as it was sent
-     * @param reply hears the answer
-     * @param untilTick gives up then
+     * @param request the request as it was sent
+     * @param reply receives the response
+     * @param untilTick the tick at which the request times out
      */
     private record Forwarded(Packet request, Consumer<Packet> reply, long untilTick) {}
 
@@ -44,8 +44,8 @@ public final class LeaderRequestRouter implements LeaderRequests {
         this.node = node;
         this.transfers = new LeadershipTransfers(node);
         this.reads = new ReadIndexHandler(node);
-        this.byQuorum = readQuestions(false);
-        this.byLease = readQuestions(true);
+        this.byQuorum = newReadBatcher(false);
+        this.byLease = newReadBatcher(true);
     }
 
     @Override
@@ -54,14 +54,14 @@ public final class LeaderRequestRouter implements LeaderRequests {
             if (read.forwarded()) {
                 askReadIndex(read, reply);
             } else {
-                ReadIndexBatcher questions = read.leaseSuffices() ? byLease : byQuorum;
-                questions.add(answer -> reply.accept(withId(answer, read.requestId())));
+                ReadIndexBatcher batcher = read.leaseSuffices() ? byLease : byQuorum;
+                batcher.add(answer -> reply.accept(withId(answer, read.requestId())));
             }
         } else if (request instanceof Packet.Join join) {
             if (node.leads()) {
                 node.membership().join(join, reply);
             } else {
-                tellWhereItIs(join);
+                spreadAddress(join);
                 forward(
                         join.forwarded(),
                         join.requestId(),
@@ -94,25 +94,32 @@ public final class LeaderRequestRouter implements LeaderRequests {
         }
     }
 
-    /** It may have moved, and nobody lead who could note that: whoever has to be elected may need its vote, and not know where it is. */
-    private void tellWhereItIs(Packet.Join join) {
-        boolean isKnown = node.links().heardOf(join.server());
+    /**
+     * Passes a known member's address on to the peers while there is no leader. The member may have moved, and without
+     * a leader the move can't be recorded, yet a candidate may need its vote.
+     */
+    private void spreadAddress(Packet.Join join) {
+        boolean isKnown = node.peers().heardOf(join.server());
         if (isKnown && !join.forwarded() && node.core().leader() == null) {
             Packet told = new Packet.Join(
                     node.nextRequestId(), join.server(), join.isReplica(), join.replaced(), join.highestLevel(), true);
-            node.links().spread(told, join.server().id());
+            node.peers().spread(told, join.server().id());
         }
     }
 
-    /** There is a way to the leader again: what went the former one is not answered any more. Those who read need not hear of it. */
+    /**
+     * Handles a reconnect to the leader. Requests sent on the old connection get no response, so they are rejected,
+     * except for reads, which are retried transparently.
+     */
     void leaderReachable() {
         refuseWhere(
-                f -> !(f.request() instanceof Packet.ReadIndex), "The connection to the leader was lost; ask again.");
+                f -> !(f.request() instanceof Packet.ReadIndex),
+                        "The connection to the leader was lost. Retry the request.");
         byQuorum.askAgain();
         byLease.askAgain();
     }
 
-    private ReadIndexBatcher readQuestions(boolean leaseSuffices) {
+    private ReadIndexBatcher newReadBatcher(boolean leaseSuffices) {
         return new ReadIndexBatcher(
                 answer -> askReadIndex(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), answer),
                 node.electionTicks() / 2);
@@ -131,7 +138,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
         }
     }
 
-    /** An answer from the leader, or a refusal. */
+    /** Handles a response or a rejection from the leader. */
     void answered(Packet answer) {
         if (transfers.answered(answer)) {
             return;
@@ -154,33 +161,33 @@ public final class LeaderRequestRouter implements LeaderRequests {
         transfers.tick();
         byQuorum.tick();
         byLease.tick();
-        refuseWhere(f -> f.untilTick() <= now, "The leader did not answer in time; ask again.");
+        refuseWhere(f -> f.untilTick() <= now, "The leader did not respond in time. Retry the request.");
     }
 
-    /** Whatever the former leader was asked may be lost. */
+    /** Rejects the requests forwarded to the former leader, because they may be lost. */
     void leaderChanged() {
-        refuseWhere(f -> true, "The leader has changed; ask again.");
+        refuseWhere(f -> true, "The leader has changed. Retry the request.");
         transfers.leaderChanged();
     }
 
-    /** The member has stopped: nobody answers any more. */
+    /** Fails all pending requests when the member stops. */
     void close() {
         leaderChanged();
         transfers.close();
     }
 
     private void refuseWhere(Predicate<Forwarded> which, String detail) {
-        List<Long> over = new ArrayList<>();
+        List<Long> rejected = new ArrayList<>();
         forwarded.forEach((id, f) -> {
             if (which.test(f)) {
-                over.add(id);
+                rejected.add(id);
             }
         });
         Packet.Refusal refusal = new Packet.Refusal(Packet.Refusal.Code.NO_LEADER, null, detail);
-        over.forEach(id -> pass(id, new Packet.Refused(id, refusal)));
+        rejected.forEach(id -> pass(id, new Packet.Refused(id, refusal)));
     }
 
-    /** A follower that can't reach the leader still says what it knows itself. */
+    /** Forwards a status request. A follower that can't reach the leader responds with its own status. */
     private void forwardStatus(Packet.Status status, Consumer<Packet> reply) {
         forward(
                 false,
@@ -196,11 +203,11 @@ public final class LeaderRequestRouter implements LeaderRequests {
             long requestId,
             Consumer<Packet> reply,
             LongFunction<Packet> request,
-            int patienceElectionTimeouts) {
+            int electionTimeouts) {
         if (alreadyForwarded) {
             reply.accept(new Packet.Refused(requestId, node.refusals().notLeader()));
         } else {
-            send(requestId, reply, request, patienceElectionTimeouts, node::sendToLeader);
+            send(requestId, reply, request, electionTimeouts, node::sendToLeader);
         }
     }
 
@@ -218,13 +225,13 @@ public final class LeaderRequestRouter implements LeaderRequests {
             long requestId,
             Consumer<Packet> reply,
             LongFunction<Packet> request,
-            int patienceElectionTimeouts,
-            Predicate<Packet> way) {
+            int electionTimeouts,
+            Predicate<Packet> sender) {
         long id = node.nextRequestId();
-        long untilTick = now + (long) patienceElectionTimeouts * node.electionTicks();
+        long untilTick = now + (long) electionTimeouts * node.electionTicks();
         Packet packet = request.apply(id);
         forwarded.put(id, new Forwarded(packet, answer -> reply.accept(withId(answer, requestId)), untilTick));
-        if (!way.test(packet)) {
+        if (!sender.test(packet)) {
             pass(id, new Packet.Refused(id, node.refusals().noLeader()));
         }
     }
@@ -248,6 +255,6 @@ public final class LeaderRequestRouter implements LeaderRequests {
         } else if (answer instanceof Packet.Refused refused) {
             return new Packet.Refused(id, refused.refusal());
         }
-        throw new IllegalArgumentException("Not an answer: " + answer);
+        throw new IllegalArgumentException("Not a response: " + answer);
     }
 }

@@ -6,7 +6,7 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.transport.Packet;
 import java.util.List;
 
-/** What the session of a node's own callers needs of it. */
+/** Connects the {@link MemberSession}, which carries the appends of local callers, to the node. */
 final class MemberSessionRoute implements MemberSession.Route {
     private final RaftNode node;
     private final NodeResources parts;

@@ -14,45 +14,45 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Sends each packet to the part of the node that it is for, if its sender may say such a thing: see {@link RemotePrincipal}. Owned by the
- * node's loop.
+ * Routes each received packet to the component that handles it, provided that {@link RemotePrincipal} authorizes the
+ * sender. Runs on the node's event loop.
  */
 final class PacketRouter {
     private final RaftNode node;
-    private final PeerConnections links;
+    private final PeerConnections peers;
     private final AppendRouter appends;
     private final TailServer tails;
     private final QueryHandler queries;
-    private final RepairRequestHandler storedReads;
+    private final RepairRequestHandler repairRequests;
 
-    /** Connections of clients. */
+    /** Open client connections. */
     private final Set<Connection> clients = new LinkedHashSet<>();
 
     PacketRouter(
             RaftNode node,
-            PeerConnections links,
+            PeerConnections peers,
             AppendRouter appends,
             TailServer tails,
-            RepairRequestHandler storedReads) {
+            RepairRequestHandler repairRequests) {
         this.node = node;
-        this.links = links;
+        this.peers = peers;
         this.appends = appends;
         this.tails = tails;
         this.queries = new QueryHandler(node, node.registry(), node.machines(), node.requests());
-        this.storedReads = storedReads;
+        this.repairRequests = repairRequests;
     }
 
-    /** Somebody has connected to here. */
+    /** Registers a new inbound connection. */
     void opened(RemotePrincipal caller, Connection connection) {
         MemberId member = caller.member();
         if (member != null) {
-            links.inboundOpened(member, caller.process(), caller.level(), connection);
+            peers.inboundOpened(member, caller.process(), caller.level(), connection);
         } else if (caller.equals(RemotePrincipal.CLIENT)) {
             clients.add(connection);
         }
     }
 
-    /** Clients hear who belongs to the cluster now: all that they knew may leave, one after the other. */
+    /** Pushes the new membership to all clients, because every member that a client knows may eventually leave. */
     void rosterChanged(Packet.StatusReply status) {
         clients.forEach(client -> node.answer(client, status));
     }
@@ -60,25 +60,25 @@ final class PacketRouter {
     void closed(RemotePrincipal caller, Connection connection) {
         MemberId member = caller.member();
         if (member != null) {
-            links.inboundClosed(member, connection);
+            peers.inboundClosed(member, connection);
         }
         clients.remove(connection);
         appends.connectionClosed(connection);
         tails.connectionClosed(connection);
     }
 
-    /** From a connection that somebody opened to here. */
+    /** Handles a packet from an inbound connection. */
     void received(Connection connection, RemotePrincipal caller, long group, Packet packet) {
         if (node.isStopped() || group != node.group()) {
             return;
         }
         MemberId member = caller.member();
         if (!caller.knows(node.level().committed())) {
-            connection.close(); // it has connected before the level was raised, and hears why when it does so again
-        } else if (!caller.maySay(packet)) {
+            connection.close(); // connected before the level was raised; its next handshake is told why
+        } else if (!caller.maySend(packet)) {
             node.log()
                     .info(
-                            "{} said what is not for it to say: {}",
+                            "Closing the connection from {}: it is not authorized to send a packet of type {}.",
                             connection.remoteAddress(),
                             packet.getClass().getSimpleName());
             connection.close();
@@ -89,7 +89,7 @@ final class PacketRouter {
         }
     }
 
-    /** From a member to which this one has connected: answers to what it was sent. */
+    /** Handles a packet from an outbound connection to a member: a response to something that this member sent. */
     void answered(MemberId from, Packet packet) {
         if (node.isStopped()) {
             return;
@@ -114,7 +114,7 @@ final class PacketRouter {
             appends.fromMember(connection, sender, append);
         } else if (packet instanceof Packet.OpenSession open) {
             appends.openForMember(connection, sender, open);
-        } else if (!(packet instanceof Packet.Refused)) { // of a snapshot that is fetched no more
+        } else if (!(packet instanceof Packet.Refused)) { // a rejection here is for an abandoned snapshot fetch
             request(connection, packet);
         }
     }
@@ -134,12 +134,12 @@ final class PacketRouter {
             queries.fromClient(connection, query);
         } else if (packet instanceof Packet.ReadStored read) {
             if (caller.knows(node.level().now())) {
-                storedReads.read(connection, read);
-            } else { // what is not committed may be of a level that it does not know
+                repairRequests.read(connection, read);
+            } else { // uncommitted entries may need a protocol level that the caller does not support
                 node.answer(connection, RepairRequestHandler.notStored(read));
             }
         } else if (packet instanceof Packet.TermQuery query) {
-            storedReads.term(connection, query);
+            repairRequests.term(connection, query);
         } else if (packet instanceof Packet.SnapshotQuery || packet instanceof Packet.SnapshotRead) {
             node.snapshots().asked(connection, caller.process(), packet);
         } else if (packet instanceof Packet.Leave request) {
@@ -150,13 +150,16 @@ final class PacketRouter {
     }
 
     private void step(MemberId sender, Message message) {
-        if (message.from().equals(sender) && message.to().equals(node.self()) && !isTooMuch(message)) {
+        if (message.from().equals(sender) && message.to().equals(node.self()) && !shouldDrop(message)) {
             node.step(new Event.Received(message));
         }
     }
 
-    /** Entries that this member's disk won't take for long. The leader sends them again, and heartbeats in between. */
-    private boolean isTooMuch(Message message) {
+    /**
+     * Whether the message carries entries that must be dropped because this member's disk is too far behind. The leader
+     * resends them and sends heartbeats in the meantime.
+     */
+    private boolean shouldDrop(Message message) {
         return message instanceof Message.AppendRequest request
                 && !request.entries().isEmpty()
                 && node.isFarBehind();
@@ -167,7 +170,7 @@ final class PacketRouter {
     }
 
     private void leave(Connection connection, Packet.Leave request) {
-        node.tenure().leave().whenComplete((done, failure) -> {
+        node.lifecycle().leave().whenComplete((done, failure) -> {
             Packet answer = failure == null
                     ? new Packet.Left(request.requestId())
                     : new Packet.Refused(

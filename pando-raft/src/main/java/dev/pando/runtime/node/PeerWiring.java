@@ -13,7 +13,7 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import java.util.List;
 
-/** What the links of a node need of it. */
+/** Connects {@link PeerConnections} to the node. */
 final class PeerWiring implements PeerConnections.Wiring {
     private final RaftNode node;
     private final NodeResources parts;
@@ -46,7 +46,7 @@ final class PeerWiring implements PeerConnections.Wiring {
     @Override
     public void isCopy(String detail) {
         node.fail(new InvalidDataException(
-                detail + " It has stopped here. For another member, join with an empty" + " directory."));
+                detail + " This process has stopped. To add another member, join with an empty data directory."));
     }
 
     @Override
@@ -66,7 +66,7 @@ final class PeerWiring implements PeerConnections.Wiring {
 
     @Override
     public void received(Connection connection, MemberId from, Packet packet) {
-        node.dispatch().answered(from, packet);
+        node.packetRouter().answered(from, packet);
     }
 
     @Override
@@ -77,7 +77,7 @@ final class PeerWiring implements PeerConnections.Wiring {
     @Override
     public void reachable(MemberId member) {
         if (member.equals(node.core().leader())) {
-            node.own().leaderChanged();
+            node.memberSession().leaderChanged();
             node.requests().leaderReachable();
         }
     }

@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Payloads with neighbouring numbers of somebody's session, on their way through a {@link SessionProxy}, which owns it. */
+/**
+ * An in-flight append of payloads with consecutive sequence numbers in one client session. Owned by a {@link
+ * SessionProxy}.
+ */
 public final class ProxiedAppend {
     private final long session;
     private final long opened;
@@ -22,26 +25,28 @@ public final class ProxiedAppend {
     private final int machine;
     private final List<byte[]> payloads;
 
-    /** What is known of each: an {@link Appended}, or for commands the bytes that machines say. */
+    /** The outcome of each payload, once known: an {@link Appended}, or the encoded result of a command. */
     private final @Nullable Object[] outcomes;
 
     private final CompletableFuture<List<Object>> result = new CompletableFuture<>();
 
     private int missing;
     private boolean isSent;
-    private boolean isOver;
+    private boolean isFinished;
     private @Nullable Refusal refusal;
 
-    /** How often it was refused. */
+    /** The number of rejections so far. */
     private int refusals;
 
-    private EventLoop.@Nullable Timer limit;
-    private EventLoop.@Nullable Timer next;
+    private EventLoop.@Nullable Timer deadlineTimer;
+    private EventLoop.@Nullable Timer retryTimer;
 
     /**
+     * Creates an append. An empty list of payloads renews the session.
+     *
      * @param opened the index of the entry that opened the session
-     * @param first number of the first payload
-     * @param machine that they are commands for; 0 for none
+     * @param first the sequence number of the first payload
+     * @param machine the id of the state machine that the payloads are commands for; 0 for none
      */
     public ProxiedAppend(long session, long opened, long first, int machine, List<byte[]> payloads) {
         this.session = session;
@@ -61,12 +66,12 @@ public final class ProxiedAppend {
         return result;
     }
 
-    /** Bytes of the largest payload. */
+    /** The size of the largest payload, in bytes. */
     public int largest() {
         return payloads.stream().mapToInt(payload -> payload.length).max().orElse(0);
     }
 
-    /** Bytes of all payloads. */
+    /** The total size of the payloads, in bytes. */
     long bytes() {
         return payloads.stream().mapToLong(payload -> payload.length).sum();
     }
@@ -75,7 +80,7 @@ public final class ProxiedAppend {
         return payloads.isEmpty();
     }
 
-    /** At least once, to whoever led then. */
+    /** Whether the append was sent at least once, to the leader at the time. */
     boolean isSent() {
         return isSent;
     }
@@ -84,12 +89,12 @@ public final class ProxiedAppend {
         return sequence >= first && sequence < first + Math.max(1, payloads.size());
     }
 
-    /** Whether it took effect so long ago that the session does not know where. */
+    /** Whether the append took effect so long ago that the session no longer records its log position. */
     boolean isForgottenBy(Session known) {
         return !isRenewal() && known.openedIndex() == opened && first <= known.lastSequence() - Session.WINDOW;
     }
 
-    /** What is to be sent: all of it, also what is known, since that may be in doubt again. */
+    /** Returns the packets to send. They include payloads with a known outcome, which may be in doubt again. */
     List<Packet> packets(int maxBytes) {
         isSent = true;
         List<Packet> packets = new ArrayList<>();
@@ -113,17 +118,17 @@ public final class ProxiedAppend {
             return;
         }
         for (int i = 0; i < run.count(); i++) {
-            is(run.firstSequence() + i, new Appended(run.firstIndex() + i, run.term()));
+            setOutcome(run.firstSequence() + i, new Appended(run.firstIndex() + i, run.term()));
         }
     }
 
-    void carriedOut(Packet.CommandResults results) {
+    void applied(Packet.CommandResults results) {
         for (int i = 0; i < results.outcomes().size(); i++) {
-            is(results.firstSequence() + i, results.outcomes().get(i));
+            setOutcome(results.firstSequence() + i, results.outcomes().get(i));
         }
     }
 
-    private void is(long sequence, Object outcome) {
+    private void setOutcome(long sequence, Object outcome) {
         if (sequence >= first && sequence < first + payloads.size()) {
             int place = (int) (sequence - first);
             missing -= outcomes[place] == null ? 1 : 0;
@@ -135,14 +140,14 @@ public final class ProxiedAppend {
         return missing == 0;
     }
 
-    /** It is asked for again. */
+    /** Records a retryable rejection. */
     void refused(Refusal why) {
         refusal = why;
         refusals++;
     }
 
-    /** From the first, each time twice as long as before, and never longer than the last. */
-    long pauseNanos(long firstNanos, long lastNanos) {
+    /** Returns the back-off, which starts at {@code firstNanos} and doubles up to {@code lastNanos}. */
+    long backoffNanos(long firstNanos, long lastNanos) {
         return Math.min(lastNanos, firstNanos << Math.min(refusals - 1, Integer.SIZE / 2));
     }
 
@@ -150,44 +155,45 @@ public final class ProxiedAppend {
         return refusal != null && refusal.code() == Refusal.Code.OUT_OF_SEQUENCE;
     }
 
-    /** What was said last against it, for messages; empty if nothing was. */
-    String trouble() {
-        return refusal == null ? "" : " It was said last: " + refusal.detail();
+    /** Describes the last rejection for an error message; empty if there was none. */
+    String lastRejection() {
+        return refusal == null ? "" : " Last rejection: " + refusal.detail();
     }
 
-    void endsWith(EventLoop.Timer timer) {
-        limit = timer;
+    void setDeadlineTimer(EventLoop.Timer timer) {
+        deadlineTimer = timer;
     }
 
-    /** Takes the place of the one before. */
-    void isSentAgainBy(EventLoop.Timer timer) {
-        if (next != null) {
-            next.cancel();
+    /** Sets the retry timer and cancels the previous one. */
+    void setRetryTimer(EventLoop.Timer timer) {
+        if (retryTimer != null) {
+            retryTimer.cancel();
         }
-        next = timer;
+        retryTimer = timer;
     }
 
-    /** False if it was over already. */
+    /** Marks the append as finished and cancels its timers. Returns false if it was already finished. */
     boolean end() {
-        if (isOver) {
+        if (isFinished) {
             return false;
         }
-        isOver = true;
-        if (limit != null) {
-            limit.cancel();
+        isFinished = true;
+        if (deadlineTimer != null) {
+            deadlineTimer.cancel();
         }
-        if (next != null) {
-            next.cancel();
+        if (retryTimer != null) {
+            retryTimer.cancel();
         }
         return true;
     }
 
     void succeed() {
         boolean isLost =
-                Arrays.stream(outcomes).anyMatch(outcome -> outcome instanceof byte[] said && said.length == 0);
+                Arrays.stream(outcomes).anyMatch(outcome -> outcome instanceof byte[] encoded && encoded.length == 0);
         if (isLost) {
             fail(new OutcomeUnknownException(
-                    "The command has taken effect, once; its result is not known any more, or too large."));
+                    "The command was applied exactly once, but its result is no longer cached or is too"
+                            + " large to return."));
         } else {
             result.complete(Arrays.stream(outcomes).map(Objects::requireNonNull).toList());
         }

@@ -67,68 +67,75 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loop that owns a group: it alone steps the rules, and carries out what they ask for (D3). What it does beyond
- * that stands in classes of their own, which it calls and which call it, all on its loop: {@link PacketRouter},
- * {@link AppendRouter}, {@link LeaderRequestRouter}, {@link ConfigChangeQueue}, {@link MembershipLifecycle}, {@link PeerConnections}, {@link Applier}, {@link AsyncLogWriter}.
+ * Drives one Raft group on an event loop. Only this class steps the {@link RaftCore} and processes the {@link Ready}
+ * batches that the core produces. Other work is delegated to components that it calls on the same loop, such as {@link
+ * PacketRouter}, {@link AppendRouter}, {@link LeaderRequestRouter}, {@link ConfigChangeQueue}, {@link
+ * MembershipLifecycle}, {@link PeerConnections}, {@link Applier} and {@link AsyncLogWriter}.
  */
 public final class RaftNode implements NodeContext, SnapshotListener {
-    /** So many times as long as joining may take, a learner may get no further before it is removed. */
+    /** A learner is removed after it makes no progress for this many join timeouts. */
     private static final long LEARNERS_JOIN_TIMEOUTS = 10;
 
-    /** Of one read for a follower that catches up. Larger pieces hold up appends for longer, where disk or processors are shared. */
+    /**
+     * The size limit of one log read for a follower that is catching up. Larger reads delay appends for longer when
+     * they share a disk or CPUs.
+     */
     private static final int MAX_LOAD_BYTES = 512 << 10;
 
     private final NodeResources parts;
     private final EventLoop loop;
-    private final EntryDispatcher delivery;
+    private final EntryDispatcher dispatcher;
     private final MachineRegistry registry;
     private final PeerDialer dialer;
     private final RaftCore core;
-    private final NodeMonitor observation;
+    private final NodeMonitor monitor;
     private final SessionTable sessions = new SessionTable();
     private final AsyncLogWriter writer;
     private final Applier applier;
     private final IncarnationRegistry processes = new IncarnationRegistry();
-    private final PeerConnections links;
+    private final PeerConnections peers;
     private final Rejections refusals = new Rejections(this);
-    private final AddressUpdater relocation;
-    private final LeaderPriorityMonitor preference;
+    private final AddressUpdater addressUpdater;
+    private final LeaderPriorityMonitor priorityMonitor;
     private final StalledLeaderMonitor stalledLeader;
-    private final UnresponsiveMemberRemover silentMembers;
+    private final UnresponsiveMemberRemover unresponsiveMembers;
     private final ProtocolLevelManager level;
-    private final MemberSession own;
+    private final MemberSession memberSession;
     private final AppendRouter appends;
     private final LeaderRequestRouter requests;
     private final ConfigChangeQueue membership;
-    private final PacketRouter dispatch;
-    private final StatusPublisher board;
-    private final CoreObserver witness;
+    private final PacketRouter packetRouter;
+    private final StatusPublisher statusPublisher;
+    private final CoreObserver observer;
     private final SnapshotRouter snapshots;
-    private final SnapshotInstaller installation;
-    private final LogCompactor compaction;
-    private final RepairCoordinator upkeep;
-    private final MembershipLifecycle tenure;
-    private final StateChangeNotifier developments;
+    private final SnapshotInstaller installer;
+    private final LogCompactor compactor;
+    private final RepairCoordinator repairCoordinator;
+    private final MembershipLifecycle lifecycle;
+    private final StateChangeNotifier stateChanges;
 
-    /** Null if the log belongs to its users. */
+    /** Null if no state machines are registered, and the application uses the log directly. */
     private final @Nullable StateMachineRunner machines;
 
-    /** Who waits for an {@link Outcome}, by request id. */
-    private final Map<Long, Consumer<Outcome>> asked = new TreeMap<>();
+    /** Callbacks that wait for an {@link Outcome}, by request id. */
+    private final Map<Long, Consumer<Outcome>> outcomeHandlers = new TreeMap<>();
 
     private long requestIds;
 
-    /** Nothing is carried out before, whatever its callers ask for meanwhile. */
-    private boolean takesPart;
+    /** Set by {@link #start}. No {@link Ready} is processed before that, even if callers have made requests. */
+    private boolean started;
 
     private boolean stopped;
 
-    /** Of what is committed by the {@link Ready} that is carried out: see {@link #isAwaitedElsewhere}. */
+    /**
+     * Whether other members may be waiting for the commits in the current {@link Ready}; see {@link
+     * #isAwaitedElsewhere}.
+     */
     private boolean isCommitAwaited = true;
 
-    public RaftNode(NodeResources parts, EntryDispatcher delivery) {
+    public RaftNode(NodeResources parts, EntryDispatcher dispatcher) {
         this.parts = parts;
-        this.delivery = delivery;
+        this.dispatcher = dispatcher;
         this.registry = new MachineRegistry(parts.machines());
         this.loop = parts.loop();
         this.core = new RaftCore(
@@ -138,76 +145,76 @@ public final class RaftNode implements NodeContext, SnapshotListener {
                 parts.store().recoveredHardState(),
                 parts.store().recoveredLog(),
                 parts.environment().random());
-        this.witness = parts.environment().witness();
-        this.observation = new NodeMonitor(this, parts);
+        this.observer = parts.environment().witness();
+        this.monitor = new NodeMonitor(this, parts);
         this.writer = new AsyncLogWriter(
                 loop,
                 parts.writerLoop(),
                 parts.store(),
                 parts.coreOptions().maxUncommittedBytes() + parts.coreOptions().maxInflightBytes(),
-                observation.writeTimes(),
-                witness::wrote,
+                monitor.writeTimes(),
+                observer::wrote,
                 this::persisted,
                 this::send,
                 this::storageFailed);
-        this.links = new PeerConnections(new PeerWiring(this, parts), processes);
-        this.level = new ProtocolLevelManager(this, links, parts.highestLevel());
+        this.peers = new PeerConnections(new PeerWiring(this, parts), processes);
+        this.level = new ProtocolLevelManager(this, peers, parts.highestLevel());
         this.dialer = new PeerDialer(this, parts, level);
-        this.upkeep = new RepairCoordinator(this, parts, observation, dialer, this, this::machines);
+        this.repairCoordinator = new RepairCoordinator(this, parts, monitor, dialer, this, this::machines);
         this.applier =
-                new Applier(loop, parts.readerLoop(), parts.store(), core::durableIndex, this::applied, upkeep::found);
-        this.preference = new LeaderPriorityMonitor(this, links);
+                new Applier(loop, parts.readerLoop(), parts.store(), core::durableIndex, this::applied, repairCoordinator::found);
+        this.priorityMonitor = new LeaderPriorityMonitor(this, peers);
         this.stalledLeader = new StalledLeaderMonitor(this);
-        this.own = new MemberSession(
+        this.memberSession = new MemberSession(
                 loop, new MemberSessionRoute(this, parts), parts.coreOptions().electionTicks());
         this.requests = new LeaderRequestRouter(this);
         this.membership = new ConfigChangeQueue(this, level, processes, dialer);
-        this.silentMembers = new UnresponsiveMemberRemover(
+        this.unresponsiveMembers = new UnresponsiveMemberRemover(
                 this, membership, parts.removeSilentMs(), LEARNERS_JOIN_TIMEOUTS * parts.joinTimeoutMs());
-        this.tenure = new MembershipLifecycle(this, parts, own, requests, links, level, dialer);
-        this.relocation = new AddressUpdater(this, tenure, level, requests);
-        this.compaction = new LogCompactor(this, parts, observation, upkeep, this);
+        this.lifecycle = new MembershipLifecycle(this, parts, memberSession, requests, peers, level, dialer);
+        this.addressUpdater = new AddressUpdater(this, lifecycle, level, requests);
+        this.compactor = new LogCompactor(this, parts, monitor, repairCoordinator, this);
         this.machines = parts.machines().isEmpty()
                 ? null
-                : new StateMachineRunner(this, parts, observation, upkeep, compaction, this::toClient);
-        this.appends = new AppendRouter(this, sessions, own, registry, machines);
-        this.dispatch = new PacketRouter(
+                : new StateMachineRunner(this, parts, monitor, repairCoordinator, compactor, this::toClient);
+        this.appends = new AppendRouter(this, sessions, memberSession, registry, machines);
+        this.packetRouter = new PacketRouter(
                 this,
-                links,
+                peers,
                 appends,
-                new TailServer(this, requests, delivery, parts.group()),
-                new RepairRequestHandler(this, parts, upkeep));
-        this.board = new StatusPublisher(this, parts.callbackLoop());
-        this.snapshots = new SnapshotRouter(this, parts, upkeep, this);
-        this.installation = new SnapshotInstaller(this, parts, observation, upkeep, this, applier);
-        this.developments = new StateChangeNotifier(this);
+                new TailServer(this, requests, dispatcher, parts.group()),
+                new RepairRequestHandler(this, parts, repairCoordinator));
+        this.statusPublisher = new StatusPublisher(this, parts.callbackLoop());
+        this.snapshots = new SnapshotRouter(this, parts, repairCoordinator, this);
+        this.installer = new SnapshotInstaller(this, parts, monitor, repairCoordinator, this, applier);
+        this.stateChanges = new StateChangeNotifier(this);
         loop.afterTasks(this::flush);
-        witness.begins(core, parts.store());
+        observer.begins(core, parts.store());
     }
 
-    /** Begins to take part. Called on its loop. */
+    /** Starts taking part in the Raft group. Called on the node's event loop. */
     public void start() {
-        takesPart = true;
-        installation.resume();
+        started = true;
+        installer.resume();
         if (machines != null) {
             machines.begin();
         }
         applier.advance(core.commitIndex(), List.of());
         scheduleTick();
-        developments.notice();
-        upkeep.begin();
+        stateChanges.notice();
+        repairCoordinator.begin();
     }
 
-    /** Founds a cluster of this member alone. */
-    public void found() {
+    /** Bootstraps a new cluster with this member as its only voter. */
+    public void bootstrapCluster() {
         ask(id -> new Event.Found(id, Configuration.of(new Server(self(), advertised()))), outcome -> {
             if (outcome instanceof Outcome.Refused refused) {
-                fail(new IllegalStateException("Founding was refused: " + refused.detail()));
+                fail(new IllegalStateException("The Raft core rejected bootstrapping the cluster: " + refused.detail()));
             }
         });
     }
 
-    // What happens to it
+    // Inputs
 
     private void scheduleTick() {
         loop.schedule(parts.coreOptions().tickMs() * 1_000_000L, () -> {
@@ -221,34 +228,34 @@ public final class RaftNode implements NodeContext, SnapshotListener {
     private void tick() {
         step(new Event.Tick());
         appends.tick();
-        own.tick();
+        memberSession.tick();
         requests.tick();
         membership.tick();
-        relocation.tick();
-        preference.tick();
+        addressUpdater.tick();
+        priorityMonitor.tick();
         level.tick();
-        silentMembers.tick();
+        unresponsiveMembers.tick();
         snapshots.tick();
         writer.tick();
         if (writer.lackOfRoom() != null) {
-            compaction.giveWay();
+            compactor.giveWay();
         }
-        observation.tick(writer.underWayNanos(), writer.lackOfRoom());
+        monitor.tick(writer.underWayNanos(), writer.lackOfRoom());
         stalledLeader.tick(writer.underWayNanos(), writer.sinceNanos());
-        tenure.tick();
-        board.refresh();
+        lifecycle.tick();
+        statusPublisher.refresh();
     }
 
     private void persisted(Event event) {
         if (!stopped) {
             step(event);
-            installation.proceed();
-            compaction.proceed();
+            installer.proceed();
+            compactor.proceed();
             applier.readOn();
             if (core.durableIndex() > 0) {
                 parts.identity().established(configuration().contains(self()));
             }
-            delivery.durable(core.durableIndex());
+            dispatcher.durable(core.durableIndex());
             if (machines != null) {
                 machines.durable(core.durableIndex());
             }
@@ -256,37 +263,37 @@ public final class RaftNode implements NodeContext, SnapshotListener {
     }
 
     private void applied(List<LogEntry> entries) {
-        witness.applies(core, entries);
+        observer.applies(core, entries);
         for (EntryRun run : Entries.runsOf(entries)) {
             sessions.apply(run);
         }
-        observation.measurements().applied(entries);
-        board.progressed();
+        monitor.measurements().applied(entries);
+        statusPublisher.progressed();
         if (machines == null) {
-            checkIsForUsers(entries);
-            delivery.applied(entries, core.durableIndex());
-            own.applied(entries);
+            checkNoCommands(entries);
+            dispatcher.applied(entries, core.durableIndex());
+            memberSession.applied(entries);
         } else {
-            own.applied(entries); // whoever waits for a result says so before there is one
+            memberSession.applied(entries); // register result waiters before the commands are applied
             machines.applied(entries, core.durableIndex());
-            delivery.applied(entries, core.durableIndex());
+            dispatcher.applied(entries, core.durableIndex());
         }
         appends.applied(entries);
         for (EntryRun run : Entries.runsOf(entries)) {
             LogEntry entry = run.first();
             if (entry.kind() == EntryKind.CONFIG) {
-                tenure.applied(entry.index(), Configuration.decode(entry.payload()));
+                lifecycle.applied(entry.index(), Configuration.decode(entry.payload()));
             }
         }
     }
 
-    private void checkIsForUsers(List<LogEntry> entries) {
+    private void checkNoCommands(List<LogEntry> entries) {
         for (EntryRun run : Entries.runsOf(entries)) {
             LogEntry entry = run.first();
             if (entry.machine() != 0) {
                 fail(new InvalidDataException("Entry " + entry.index()
-                        + " is a command for a machine, and this member was started without machines: register those of the"
-                        + " cluster with RaftOptions.machine, and resume it."));
+                        + " is a state machine command, but this member was started without state machines."
+                        + " Register the cluster's state machines with RaftOptions.machine, then resume the member."));
                 return;
             }
         }
@@ -304,7 +311,7 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         return registry;
     }
 
-    /** Own commands are committed. */
+    /** Registers the local callers that wait for the results of these committed commands. */
     void claim(List<CommittedCommands> committed) {
         if (machines != null) {
             machines.claim(committed);
@@ -314,27 +321,27 @@ public final class RaftNode implements NodeContext, SnapshotListener {
     @Override
     public void compacted(long base) {
         step(new Event.Compacted(base));
-        installation.compacted(base);
+        installer.compacted(base);
     }
 
     @Override
     public void fetched(MemberId from, SnapshotPoint point) {
-        witness.fetched(core, from);
-        installation.fetched(from);
+        observer.fetched(core, from);
+        installer.fetched(from);
         step(new Event.SnapshotFetched(point));
     }
 
     @Override
     public void installed(AppliedState state) {
         SnapshotPoint point = state.point();
-        witness.installs(core, point);
+        observer.installs(core, point);
         sessions.become(state.sessions());
-        delivery.installed(point.index());
+        dispatcher.installed(point.index());
         if (machines != null) {
             machines.installed(point.index());
         }
-        own.installed(sessions);
-        tenure.applied(point.configuration().index(), point.configuration().configuration());
+        memberSession.installed(sessions);
+        lifecycle.applied(point.configuration().index(), point.configuration().configuration());
     }
 
     @Override
@@ -350,10 +357,10 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         writer.roomMade();
     }
 
-    /** Another process says that it is this other member. */
+    /** Checks which process is the given member, after a second process claimed its id. */
     void findOut(MemberId member, long incarnation) {
         if (!stopped) {
-            links.findOut(member, incarnation);
+            peers.findOut(member, incarnation);
         }
     }
 
@@ -361,7 +368,7 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         return level;
     }
 
-    /** Who the other members' processes are. Asked by any thread. */
+    /** The process incarnations of the other members. May be called from any thread. */
     public IncarnationRegistry processes() {
         return processes;
     }
@@ -371,79 +378,83 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         fail(MemberLoops.storageFailed(cause));
     }
 
-    // What it does
+    // Outputs
 
-    /** Carries out what the rules ask for, after the events that came together. */
+    /** Processes the Raft core's output after a batch of events. */
     private void flush() {
-        if (takesPart) {
-            carryOutAll();
+        if (started) {
+            processAllReady();
         }
-        links.flush();
+        peers.flush();
     }
 
-    private void carryOutAll() {
+    private void processAllReady() {
         if (!stopped) {
-            developments.notice(); // a leader may have stepped down with nothing to carry out
+            stateChanges.notice(); // a leader may have stepped down without producing a Ready
         }
         while (!stopped && core.hasReady()) {
             Ready ready = core.ready();
-            witness.ready(core, ready);
-            carryOut(ready);
+            observer.ready(core, ready);
+            processReady(ready);
         }
         if (core.isToldOfRemoval() && !stopped) {
-            tenure.removed();
+            lifecycle.removed();
         }
         if (core.lackingIndex() != 0 && !stopped) {
             parts.identity().lacking();
             fail(
                     new InvalidDataException(
                             "Member " + self() + " has acknowledged entries up to " + core.lackingIndex()
-                                    + ", and its log ends at " + core.lastIndex()
-                                    + ": its data was restored from an earlier copy, or its disk has lost what it said was durable. It"
-                                    + " can't be used again: join as a new member, with an empty directory, in the place of this one."));
+                                    + ", but its log ends at " + core.lastIndex()
+                                    + ". Its data was restored from an earlier copy, or its disk lost synced"
+                                    + " writes. The data can't be used again: replace this member by joining as a"
+                                    + " new member with an empty data directory."));
         }
     }
 
-    private void carryOut(Ready ready) {
+    private void processReady(Ready ready) {
         isCommitAwaited = isAwaitedElsewhere(ready.committed());
         ready.messages().forEach(this::send);
         isCommitAwaited = true;
-        links.flush(); // before the disk is asked for: others sync what they get meanwhile
+        peers.flush(); // send before the local write, so that followers sync in parallel
         Ready.Persist persist = ready.persist();
         if (persist != null && persist.restart() != null) {
-            installation.begin(persist.restart());
+            installer.begin(persist.restart());
         }
-        if (!installation.isUnderWay()) {
-            ready.fetches().forEach(snapshots::fetch); // said again as long as it is needed
+        if (!installer.isUnderWay()) {
+            ready.fetches().forEach(snapshots::fetch); // the core repeats a fetch for as long as it is needed
         }
         writer.submit(ready.persist(), ready.messagesAfterPersist());
         for (Ready.Load load : ready.loads()) {
             load(load);
         }
         for (Outcome outcome : ready.outcomes()) {
-            Consumer<Outcome> waiting = asked.remove(outcome.requestId());
+            Consumer<Outcome> waiting = outcomeHandlers.remove(outcome.requestId());
             if (waiting != null) {
                 waiting.accept(outcome);
             }
         }
-        observation.commitTimes().committed(ready.commitIndex());
+        monitor.commitTimes().committed(ready.commitIndex());
         applier.advance(ready.commitIndex(), ready.committed());
-        board.progressed();
+        statusPublisher.progressed();
         membership.proceed();
-        developments.notice();
+        stateChanges.notice();
     }
 
     private void send(Message message) {
         if (!stopped) {
-            witness.sends(core, message);
-            links.send(message, isCommitAwaited);
+            observer.sends(core, message);
+            peers.send(message, isCommitAwaited);
         }
     }
 
-    /** Whether others may wait to hear that these are committed: not for what this member's own callers have appended. */
+    /**
+     * Whether other members may be waiting to learn that these entries are committed. They are not waiting for entries
+     * that this member's own callers appended.
+     */
     private boolean isAwaitedElsewhere(List<LogEntry> committed) {
         for (EntryRun run : Entries.runsOf(committed)) {
-            if (run.first().session() != own.id() || run.first().kind() != EntryKind.DATA) {
+            if (run.first().session() != memberSession.id() || run.first().kind() != EntryKind.DATA) {
                 return true;
             }
         }
@@ -452,12 +463,12 @@ public final class RaftNode implements NodeContext, SnapshotListener {
 
     @Override
     public void tellCommitted() {
-        links.tellCommitted();
+        peers.tellCommitted();
     }
 
     @Override
     public void answer(Connection connection, Packet packet) {
-        links.answer(connection, packet);
+        peers.answer(connection, packet);
     }
 
     private void load(Ready.Load load) {
@@ -467,29 +478,29 @@ public final class RaftNode implements NodeContext, SnapshotListener {
             try {
                 entries = parts.store().readOnce(load.fromIndex(), Long.MAX_VALUE, maxBytes);
             } catch (IOException e) {
-                upkeep.found(e, () -> load(load));
+                repairCoordinator.found(e, () -> load(load));
                 return;
             }
             loop.execute(() -> step(new Event.Loaded(load.follower(), load.fromIndex(), entries)));
         });
     }
 
-    /** Everything that the rules hear of comes through here. */
+    /** Passes an event to the Raft core. All events go through this method. */
     void step(Event event) {
-        witness.steps(core, event);
+        observer.steps(core, event);
         core.step(event);
     }
 
     @Override
     public void ask(LongFunction<Event> request, Consumer<Outcome> answer) {
         long id = nextRequestId();
-        asked.put(id, answer);
+        outcomeHandlers.put(id, answer);
         step(request.apply(id));
     }
 
     @Override
     public void servesByLease() {
-        witness.servesByLease(core);
+        observer.servesByLease(core);
     }
 
     @Override
@@ -507,31 +518,31 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         if (core.lastIndex() != before + proposal.size()) {
             return 0;
         }
-        observation.commitTimes().appended(before + 1, core.lastIndex());
+        monitor.commitTimes().appended(before + 1, core.lastIndex());
         return before + 1;
     }
 
     @Override
     public boolean sendToLeader(Packet packet) {
         MemberId leader = core.leader();
-        return leader != null && links.send(leader, packet);
+        return leader != null && peers.send(leader, packet);
     }
 
     @Override
     public boolean sendTo(MemberId member, Packet packet) {
-        return links.sendEitherWay(member, packet);
+        return peers.sendEitherWay(member, packet);
     }
 
     boolean sendToAnybody(int turn, Packet packet) {
-        return links.sendToAnybody(turn, packet);
+        return peers.sendToAnybody(turn, packet);
     }
 
-    // How it ends
+    // Shutdown
 
     @Override
     public void fail(Throwable cause) {
         if (!stopped) {
-            observation.failed("The member stops: " + cause.getMessage(), cause);
+            monitor.failed("The member is stopping after a failure: " + cause.getMessage(), cause);
             stop(cause);
         }
     }
@@ -542,13 +553,13 @@ public final class RaftNode implements NodeContext, SnapshotListener {
             return;
         }
         stopped = true;
-        tenure.close();
+        lifecycle.close();
         RaftException reason = cause instanceof RaftException raft ? raft : closedBy(cause);
-        own.close(reason);
+        memberSession.close(reason);
         requests.close();
         snapshots.close();
-        upkeep.close();
-        links.close();
+        repairCoordinator.close();
+        peers.close();
         parts.stopped(reason, cause);
     }
 
@@ -558,7 +569,7 @@ public final class RaftNode implements NodeContext, SnapshotListener {
                 : new ClosedException("The member has stopped: " + cause.getMessage(), cause);
     }
 
-    // What it knows
+    // Accessors
 
     @Override
     public EventLoop loop() {
@@ -579,9 +590,9 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         return core.configuration().configuration();
     }
 
-    /** For what comes over connections. */
-    PacketRouter dispatch() {
-        return dispatch;
+    /** The router for received packets. */
+    PacketRouter packetRouter() {
+        return packetRouter;
     }
 
     @Override
@@ -589,7 +600,7 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         return stopped;
     }
 
-    /** As of what was applied. */
+    /** The client sessions as of the last applied entry. */
     public SessionTable sessions() {
         return sessions;
     }
@@ -598,46 +609,46 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         return snapshots;
     }
 
-    /** Null if the log belongs to its users. */
+    /** Null if no state machines are registered. */
     public @Nullable StateMachineRunner machines() {
         return machines;
     }
 
-    /** Read by any thread. */
+    /** May be called from any thread. */
     Optional<MachinesStatus> machinesStatus() {
         return machines == null ? Optional.empty() : Optional.of(machines.status());
     }
 
-    /** Whether this member leads, and entries wait in vain for its disk and too many others'. */
+    /** Whether this member is the leader and commits are stalled on its own disk and those of too many followers. */
     boolean isStalled() {
         return stalledLeader.isNeeded();
     }
 
-    /** How it comes into its cluster, and goes. */
-    public MembershipLifecycle tenure() {
-        return tenure;
+    /** Manages how this member joins and leaves its cluster. */
+    public MembershipLifecycle lifecycle() {
+        return lifecycle;
     }
 
-    public LogCompactor compaction() {
-        return compaction;
+    public LogCompactor compactor() {
+        return compactor;
     }
 
-    /** Called by any thread. */
-    public RepairCoordinator upkeep() {
-        return upkeep;
+    /** May be called from any thread. */
+    public RepairCoordinator repairCoordinator() {
+        return repairCoordinator;
     }
 
-    public MemberSession own() {
-        return own;
+    public MemberSession memberSession() {
+        return memberSession;
     }
 
-    public PeerConnections links() {
-        return links;
+    public PeerConnections peers() {
+        return peers;
     }
 
-    /** How it is seen from outside. */
-    public NodeMonitor observation() {
-        return observation;
+    /** The node's metrics and events. */
+    public NodeMonitor monitor() {
+        return monitor;
     }
 
     @Override
@@ -653,8 +664,8 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         return membership;
     }
 
-    public StatusPublisher board() {
-        return board;
+    public StatusPublisher statusPublisher() {
+        return statusPublisher;
     }
 
     @Override
@@ -729,7 +740,7 @@ public final class RaftNode implements NodeContext, SnapshotListener {
 
     @Override
     public boolean hasAppliedOwnTerm() {
-        long applied = applier.applied(); // less than the base while a snapshot is being loaded
+        long applied = applier.applied(); // below the base index while a snapshot is being loaded
         return applied >= core.baseIndex() && core.termAt(applied) == core.term();
     }
 
@@ -739,7 +750,7 @@ public final class RaftNode implements NodeContext, SnapshotListener {
     }
 
     Packet.StatusReply statusReply(long requestId) {
-        return board.statusReply(requestId);
+        return statusPublisher.statusReply(requestId);
     }
 
     @Override

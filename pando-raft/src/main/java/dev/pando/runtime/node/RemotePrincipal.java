@@ -7,21 +7,22 @@ import dev.pando.transport.Packet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has opened a connection to here, and what it may say. This is the one place that decides that. Its hello says who it is; with TLS
- * nobody comes this far who says that it is a member, or is to become one, and has no member's certificate.
+ * The identity of the remote end of an inbound connection, and the only place that decides which packets it may send.
+ * The identity comes from the handshake. With TLS, a peer that claims to be a member or an applicant but has no member
+ * certificate is rejected before it gets here.
  *
- * @param member null unless it is one
- * @param process a number that its process has drawn; 0 for a client's
- * @param level the highest protocol level that it knows; 0 for a client, whose connection has a level of its own
+ * @param member the member id; null unless the peer is a member
+ * @param process the random id of the peer's process; 0 for a client
+ * @param level the highest protocol level that the peer supports; 0 for a client, whose connection has its own level
  */
 record RemotePrincipal(Role role, @Nullable MemberId member, long process, int level) {
     static final RemotePrincipal CLIENT = new RemotePrincipal(Role.CLIENT, null, 0, 0);
 
     enum Role {
-        /** A program that is no member. */
+        /** An application that is not a member. */
         CLIENT,
 
-        /** Wants to become a member, or to be one again when its log is whole. */
+        /** A process that wants to join, or a member that is repairing its log before it takes part again. */
         APPLICANT,
 
         MEMBER
@@ -37,21 +38,24 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
                 : CLIENT;
     }
 
-    /** Whether it knows the cluster's protocol level, as far as it has to: clients need not. */
+    /** Whether the peer supports the cluster's protocol level. Always true for clients, which need not support it. */
     boolean knows(int clusterLevel) {
         return role == Role.CLIENT || level >= clusterLevel;
     }
 
-    /** Whether it may say such a thing at all: whether it is right is for others to see. */
-    boolean maySay(Packet packet) {
+    /** Whether the peer is authorized to send this packet. The packet's handler validates the content. */
+    boolean maySend(Packet packet) {
         return switch (role) {
-            case CLIENT -> isForClients(packet) || (isForTheLeader(packet) && !letsServersIn(packet));
+            case CLIENT -> isForClients(packet) || (isForTheLeader(packet) && !addsServers(packet));
             case APPLICANT -> isForApplicants(packet);
             case MEMBER -> isForMembers(packet) || isForTheLeader(packet);
         };
     }
 
-    /** What clients do with the log, machines and members: all in sessions of their own, and nothing in the name of a member. */
+    /**
+     * Client requests for the log, state machines and members. A client acts only in its own sessions, never on behalf
+     * of a member.
+     */
     private static boolean isForClients(Packet packet) {
         return (packet instanceof Packet.Append append && !append.forwarded())
                 || (packet instanceof Packet.OpenSession open && !open.forwarded() && open.owner() == null)
@@ -62,7 +66,10 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
                 || packet instanceof Packet.Leave;
     }
 
-    /** Whoever mends its log asks for entries, and for a snapshot where nobody has them any more; whoever has lost its vote, for terms. */
+    /**
+     * Applicant requests. A member that repairs its log requests entries, or a snapshot if the entries are compacted
+     * everywhere. A member that lost its vote requests terms.
+     */
     private static boolean isForApplicants(Packet packet) {
         return packet instanceof Packet.Join
                 || packet instanceof Packet.ReadStored
@@ -71,7 +78,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
                 || packet instanceof Packet.SnapshotRead;
     }
 
-    /** What members say among themselves. Of answers only those that go over whichever connection there is. */
+    /** Packets between members. The only responses included are those that may use a connection in either direction. */
     private static boolean isForMembers(Packet packet) {
         return packet instanceof Packet.Raft
                 || packet instanceof Packet.Append
@@ -84,14 +91,17 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
                 || packet instanceof Packet.Refused;
     }
 
-    /** Whoever is to be let in asks for that itself, with {@link Packet.Join}: so it is there, and has a member's certificate. */
-    private static boolean letsServersIn(Packet packet) {
+    /**
+     * Whether the request adds a server. A new server must send {@link Packet.Join} itself, which proves that it is
+     * running and has a member certificate.
+     */
+    private static boolean addsServers(Packet packet) {
         return packet instanceof Packet.Reconfigure reconfigure
                 && reconfigure.reconfiguration().changes().stream()
                         .anyMatch(change -> change instanceof Change.AddLearner || change instanceof Change.AddReplica);
     }
 
-    /** What members forward for clients, too. */
+    /** Requests for the leader, which members also forward on behalf of clients. */
     private static boolean isForTheLeader(Packet packet) {
         return packet instanceof Packet.ReadIndex
                 || packet instanceof Packet.Reconfigure

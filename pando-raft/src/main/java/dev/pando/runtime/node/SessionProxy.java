@@ -19,67 +19,74 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * What others ask of a member by way of the program that it runs in, each in a session of theirs ({@link dev.pando.ClientSession}). To the
- * node it is one more client that is connected, with many sessions; it sends again what is not answered, as clients do. Owned by the node's
- * loop.
+ * Submits appends that the embedding application makes on behalf of its own clients, each in a {@link
+ * dev.pando.ClientSession}. The node sees the proxy as one client connection with many sessions. Like any client, the
+ * proxy retries requests that get no response. Runs on the node's event loop.
  */
 public final class SessionProxy implements Connection {
-    /** A frame has room for so much, and for one payload of the largest size. */
+    /** A frame can hold this many bytes, and also a single payload of the maximum size. */
     private static final int MAX_PACKET_BYTES = 1 << 20;
 
-    /** What may be under way together: it is all held until it is answered. */
+    /** The limit on in-flight bytes. Every payload is kept in memory until its append completes. */
     private static final long MAX_BYTES = 64 << 20;
 
-    /** Before something that was refused is sent again for the first time; what waits for others is sent when these are answered. */
+    /**
+     * The initial back-off after a rejection. An append that waits for earlier appends is resent as soon as they
+     * complete.
+     */
     private static final long RETRY_NANOS = 20_000_000;
 
-    /** No answer at all: it was lost on its way. */
-    private static final long PATIENCE_NANOS = 1_000_000_000;
+    /** A request with no response after this time is considered lost and is resent. */
+    private static final long RESEND_TIMEOUT_NANOS = 1_000_000_000;
 
     private final RaftNode node;
     private final ClientConnection connection;
     private final EventLoop loop;
     private final EventLoop callbacks;
     private final LongSupplier random;
-    private final long limitNanos;
+    private final long timeoutNanos;
 
-    /** What is under way, by session. */
-    private final Map<Long, List<ProxiedAppend>> underWay = new HashMap<>();
+    /** In-flight appends, by session. */
+    private final Map<Long, List<ProxiedAppend>> inFlight = new HashMap<>();
 
-    /** Of all of it. */
+    /** The total size of the in-flight appends. */
     private long bytes;
 
     private final Map<Long, Opening> openings = new HashMap<>();
 
     /**
-     * Who wants a session.
+     * A pending request to open a session.
      *
-     * @param result the index of the entry that opens it
-     * @param deadlineNanos gives up then
+     * @param result completes with the index of the entry that opens the session
+     * @param deadlineNanos the time at which the request times out
      */
     private record Opening(long ttlMs, CompletableFuture<Long> result, long deadlineNanos) {}
 
-    /** @param callbacks where futures complete */
-    public SessionProxy(RaftNode node, EventLoop callbacks, LongSupplier random, long limitMs) {
+    /**
+     * Creates a proxy.
+     *
+     * @param callbacks the event loop on which futures complete
+     */
+    public SessionProxy(RaftNode node, EventLoop callbacks, LongSupplier random, long timeoutMs) {
         this.node = node;
         this.connection =
                 new ClientConnection(this, (known, id) -> node.appends().detach(id, known));
         this.loop = node.loop();
         this.callbacks = callbacks;
         this.random = random;
-        this.limitNanos = limitMs * 1_000_000;
+        this.timeoutNanos = timeoutMs * 1_000_000;
     }
 
-    /** Draws an id. Any thread. */
-    public long drawSession() {
+    /** Generates a random session id. May be called from any thread. */
+    public long newSessionId() {
         return random.getAsLong();
     }
 
-    /** Opens a session; gives the index of the entry that did. Any thread. */
+    /** Opens a session and returns the index of the entry that opened it. May be called from any thread. */
     public CompletableFuture<Long> open(long session, long ttlMs) {
         CompletableFuture<Long> result = new CompletableFuture<>();
         loop.execute(() -> {
-            openings.put(session, new Opening(ttlMs, result, loop.nanoTime() + limitNanos));
+            openings.put(session, new Opening(ttlMs, result, loop.nanoTime() + timeoutNanos));
             sendOpening(session);
         });
         return result;
@@ -94,87 +101,91 @@ public final class SessionProxy implements Connection {
             openings.remove(session);
             callbacks.execute(() -> opening.result()
                     .completeExceptionally(
-                            new NoLeaderException("No leader has opened a session in time. Try again.")));
+                            new NoLeaderException("No leader opened the session before the timeout. Try again.")));
             return;
         }
         receive(new Packet.OpenSession(node.nextRequestId(), session, null, opening.ttlMs(), false));
-        loop.schedule(PATIENCE_NANOS / 4, () -> sendOpening(session));
+        loop.schedule(RESEND_TIMEOUT_NANOS / 4, () -> sendOpening(session));
     }
 
-    /** Sends it, again and again until it is answered for good or time is up. Any thread. */
-    public void begin(ProxiedAppend relayed) {
+    /**
+     * Sends the append and retries until it succeeds, fails permanently or times out. May be called from any thread.
+     */
+    public void begin(ProxiedAppend append) {
         loop.execute(() -> {
-            if (bytes > 0 && bytes + relayed.bytes() > MAX_BYTES) {
+            if (bytes > 0 && bytes + append.bytes() > MAX_BYTES) {
                 callbacks.execute(
-                        () -> relayed.fail(
+                        () -> append.fail(
                                 new NotDoneException(
-                                        "Too much is under way through this member; it was not sent. Try again when some is answered.")));
+                                        "Too much data is in flight through this member; the request was"
+                                                + " not sent. Retry after earlier requests complete.")));
                 return;
             }
-            bytes += relayed.bytes();
-            underWay.computeIfAbsent(relayed.session(), session -> new ArrayList<>())
-                    .add(relayed);
-            relayed.endsWith(loop.schedule(limitNanos, () -> end(relayed, () -> relayed.fail(outOfTime(relayed)))));
-            send(relayed);
+            bytes += append.bytes();
+            inFlight.computeIfAbsent(append.session(), session -> new ArrayList<>())
+                    .add(append);
+            append.setDeadlineTimer(loop.schedule(timeoutNanos, () -> end(append, () -> append.fail(timedOut(append)))));
+            send(append);
         });
     }
 
-    private static OutcomeUnknownException outOfTime(ProxiedAppend relayed) {
+    private static OutcomeUnknownException timedOut(ProxiedAppend append) {
         return new OutcomeUnknownException(
-                "No answer came in time: it may have taken effect, once, or may yet." + relayed.trouble());
+                "The request timed out. It may have taken effect or may still do so, at most once." + append.lastRejection());
     }
 
-    private static RaftException isClosed(ProxiedAppend relayed) {
-        return relayed.isSent()
+    private static RaftException isClosed(ProxiedAppend append) {
+        return append.isSent()
                 ? new OutcomeUnknownException(
-                        "The member was closed before it had an answer: it may have taken effect, once, or may yet."
-                                + " Send the same to another one.")
-                : new ClosedException("The member is closed. Ask another one.");
+                        "The member was closed before the request completed. It may have taken effect or"
+                                + " may still do so, at most once. Send the same request to another member.")
+                : new ClosedException("The member is closed. Use another member.");
     }
 
-    private void send(ProxiedAppend relayed) {
+    private void send(ProxiedAppend append) {
         if (node.isStopped()) {
-            end(relayed, () -> relayed.fail(isClosed(relayed)));
+            end(append, () -> append.fail(isClosed(append)));
             return;
         }
-        Session session = node.sessions().get(connection.idOf(relayed.session()));
-        if (session != null && relayed.isForgottenBy(session)) {
+        Session session = node.sessions().get(connection.idOf(append.session()));
+        if (session != null && append.isForgottenBy(session)) {
             long last = session.lastSequence();
             end(
-                    relayed,
-                    () -> relayed.fail(new OutcomeUnknownException("It has taken effect, once, so long ago that"
-                            + " nobody knows any more what came of it: the session is at " + last + ".")));
+                    append,
+                    () -> append.fail(new OutcomeUnknownException(
+                            "The request took effect exactly once, but it is too old for its result to be known:"
+                            + " the session has reached sequence number " + last + ".")));
             return;
         }
-        sendAgainAfter(relayed, PATIENCE_NANOS);
-        relayed.packets(MAX_PACKET_BYTES).forEach(this::receive);
+        retryAfter(append, RESEND_TIMEOUT_NANOS);
+        append.packets(MAX_PACKET_BYTES).forEach(this::receive);
     }
 
-    private void sendAgainAfter(ProxiedAppend relayed, long nanos) {
-        relayed.isSentAgainBy(loop.schedule(nanos, () -> send(relayed)));
+    private void retryAfter(ProxiedAppend append, long nanos) {
+        append.setRetryTimer(loop.schedule(nanos, () -> send(append)));
     }
 
     private void receive(Packet packet) {
-        node.dispatch().received(connection, RemotePrincipal.CLIENT, node.group(), connection.heard(packet));
+        node.packetRouter().received(connection, RemotePrincipal.CLIENT, node.group(), connection.heard(packet));
     }
 
-    private void end(ProxiedAppend relayed, Runnable completion) {
-        if (!relayed.end()) {
+    private void end(ProxiedAppend append, Runnable completion) {
+        if (!append.end()) {
             return;
         }
-        bytes -= relayed.bytes();
-        List<ProxiedAppend> others = underWay.get(relayed.session());
+        bytes -= append.bytes();
+        List<ProxiedAppend> others = inFlight.get(append.session());
         if (others != null) {
-            others.remove(relayed);
+            others.remove(append);
             if (others.isEmpty()) {
-                underWay.remove(relayed.session());
-                node.appends().detach(connection.idOf(relayed.session()), connection);
+                inFlight.remove(append.session());
+                node.appends().detach(connection.idOf(append.session()), connection);
             }
         }
         callbacks.execute(completion);
     }
 
-    /** An answer. What it leads to waits until the node is done with what it does. */
+    /** Receives a response from the node. Handling is deferred until the node finishes its current task. */
     @Override
     public boolean send(long group, Packet packet) {
         loop.execute(() -> answered(packet));
@@ -188,54 +199,55 @@ public final class SessionProxy implements Connection {
                 callbacks.execute(() -> opening.result().complete(opened.index()));
             }
         } else if (packet instanceof Packet.Appended run) {
-            of(run.session()).forEach(relayed -> relayed.appended(run));
-            endThoseAnswered(run.session());
+            of(run.session()).forEach(append -> append.appended(run));
+            endCompleted(run.session());
         } else if (packet instanceof Packet.CommandResults results) {
-            of(results.session()).forEach(relayed -> relayed.carriedOut(results));
-            endThoseAnswered(results.session());
+            of(results.session()).forEach(append -> append.applied(results));
+            endCompleted(results.session());
         } else if (packet instanceof Packet.AppendRefused refused) {
-            of(refused.session()).forEach(relayed -> refused(relayed, refused));
-        } // a session that could not be opened is asked for again
+            of(refused.session()).forEach(append -> refused(append, refused));
+        } // a rejected request to open a session is retried by its timer
     }
 
     private List<ProxiedAppend> of(long session) {
-        return List.copyOf(underWay.getOrDefault(session, List.of()));
+        return List.copyOf(inFlight.getOrDefault(session, List.of()));
     }
 
-    private void endThoseAnswered(long session) {
-        for (ProxiedAppend relayed : of(session)) {
-            if (relayed.isAnswered()) {
-                end(relayed, relayed::succeed);
-            } else if (relayed.wasOutOfSequence()) {
-                send(relayed); // what it waited for may have come
+    private void endCompleted(long session) {
+        for (ProxiedAppend append : of(session)) {
+            if (append.isAnswered()) {
+                end(append, append::succeed);
+            } else if (append.wasOutOfSequence()) {
+                send(append); // the preceding appends may have completed
             }
         }
     }
 
-    private void refused(ProxiedAppend relayed, Packet.AppendRefused refused) {
+    private void refused(ProxiedAppend append, Packet.AppendRefused refused) {
         Refusal refusal = refused.refusal();
-        boolean isOfIt = refused.firstSequence() == 0 || relayed.has(refused.firstSequence());
+        boolean concernsAppend = refused.firstSequence() == 0 || append.has(refused.firstSequence());
         switch (refusal.code()) {
             case NO_SESSION ->
                 end(
-                        relayed,
-                        () -> relayed.fail(new OutcomeUnknownException(refusal.detail()
-                                + " What was sent in it before may have taken effect. Open another one.")));
+                        append,
+                        () -> append.fail(new OutcomeUnknownException(refusal.detail()
+                                + " Requests already sent in this session may have taken effect. Open a"
+                                        + " new session.")));
             case INVALID -> {
-                if (isOfIt) {
-                    end(relayed, () -> relayed.fail(new NotDoneException(refusal.detail())));
+                if (concernsAppend) {
+                    end(append, () -> append.fail(new NotDoneException(refusal.detail())));
                 }
             }
             case HALTED ->
                 end(
-                        relayed,
-                        () -> relayed.fail(new OutcomeUnknownException(
-                                "The machines of this member have stopped; send the same to another one. "
+                        append,
+                        () -> append.fail(new OutcomeUnknownException(
+                                "This member's state machines have halted. Send the same request to another member. "
                                         + refusal.detail())));
             default -> {
-                if (isOfIt) {
-                    relayed.refused(refusal);
-                    sendAgainAfter(relayed, relayed.pauseNanos(RETRY_NANOS, PATIENCE_NANOS));
+                if (concernsAppend) {
+                    append.refused(refusal);
+                    retryAfter(append, append.backoffNanos(RETRY_NANOS, RESEND_TIMEOUT_NANOS));
                 }
             }
         }
@@ -251,7 +263,7 @@ public final class SessionProxy implements Connection {
         return "this process";
     }
 
-    /** Nothing to close: where the node wants to be rid of a client, that has said something wrong, which this one does not. */
+    /** Does nothing. The node only closes a client that violates the protocol, which this proxy never does. */
     @Override
     public void close() {}
 }

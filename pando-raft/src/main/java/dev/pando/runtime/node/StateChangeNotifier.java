@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Notices who leads now, and who belongs to the cluster, and tells those parts of the node that have to know. Owned by the node's loop. */
+/**
+ * Detects changes of term, leader and configuration, and notifies the components that depend on them. Runs on the
+ * node's event loop.
+ */
 final class StateChangeNotifier {
-    /** The request id of an answer that nobody has asked for. */
+    /** The request id of an unsolicited response. */
     private static final long UNASKED = 0;
 
     private final RaftNode node;
@@ -23,25 +26,25 @@ final class StateChangeNotifier {
     private Configuration configuration = Configuration.EMPTY;
     private long committedConfigurationIndex = -1;
 
-    /** Whom this member connects to. */
-    private List<Server> acquaintances = List.of();
+    /** The servers that this member connects to. */
+    private List<Server> knownServers = List.of();
 
     StateChangeNotifier(RaftNode node) {
         this.node = node;
         this.core = node.core();
     }
 
-    /** Acts upon what has changed since it was called last. */
+    /** Handles all changes since the previous call. */
     void notice() {
         if (core.term() != term || !Objects.equals(core.leader(), leader)) {
-            node.observation().termChanged(leader);
+            node.monitor().termChanged(leader);
             term = core.term();
             leader = core.leader();
-            node.board().termChanged(); // whoever is answered now sees it there
+            node.statusPublisher().termChanged(); // first, so that callers completed below see the new term
             node.membership().leaderChanged();
             node.requests().leaderChanged();
             node.appends().leaderChanged();
-            node.own().leaderChanged();
+            node.memberSession().leaderChanged();
         }
         boolean hasConfigurationChanged = core.configuration().index() != configurationIndex
                 || !node.configuration().equals(configuration);
@@ -53,11 +56,11 @@ final class StateChangeNotifier {
             }
         }
         if (hasConfigurationChanged) {
-            node.observation().rosterChanged(configuration, node.configuration());
+            node.monitor().rosterChanged(configuration, node.configuration());
             configurationIndex = core.configuration().index();
             configuration = node.configuration();
-            node.board().rosterChanged();
-            node.dispatch().rosterChanged(node.board().statusReply(UNASKED));
+            node.statusPublisher().rosterChanged();
+            node.packetRouter().rosterChanged(node.statusPublisher().statusReply(UNASKED));
         }
         if (hasConfigurationChanged || hasCommittedAnother) {
             committedConfigurationIndex = core.committedConfiguration().index();
@@ -65,20 +68,23 @@ final class StateChangeNotifier {
         }
     }
 
-    /** To everybody who may belong to the cluster. Who does no more is still told so for a while. */
+    /**
+     * Connects to every server that may belong to the cluster. Connections to removed servers stay open for three
+     * election timeouts, so that those servers learn of their removal.
+     */
     private void connect() {
         List<Server> now = core.acquaintances();
         List<Server> both = new ArrayList<>(now);
-        for (Server server : acquaintances) {
+        for (Server server : knownServers) {
             if (now.stream().noneMatch(other -> other.id().equals(server.id()))) {
                 both.add(server);
             }
         }
-        acquaintances = now;
-        node.links().connectTo(both);
+        knownServers = now;
+        node.peers().connectTo(both);
         node.loop().schedule(3 * node.electionTimeoutNanos(), () -> {
             if (!node.isStopped()) {
-                node.links().connectTo(acquaintances);
+                node.peers().connectTo(knownServers);
             }
         });
     }

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node shows of itself: written by its loop, read by any thread. Those who watch are called back on the delivery
- * loop.
+ * Publishes the node's status. The node's event loop writes it, and any thread may read it. Subscribers are called on
+ * the callback loop.
  */
 public final class StatusPublisher {
     private final RaftNode node;
@@ -40,13 +40,13 @@ public final class StatusPublisher {
 
     private volatile Term term = new Term(0, Optional.empty());
     private volatile Roster roster = new Roster(0, List.of(), List.of());
-    private volatile Outlook outlook;
+    private volatile LoopState loopState;
     private volatile long lastIndex;
     private volatile long commitIndex;
     private volatile long appliedIndex;
 
-    /** What only the node's loop can say, as of the last tick or change. */
-    private record Outlook(
+    /** The part of the status that only the node's event loop can compute, as of the last tick or change. */
+    private record LoopState(
             long term,
             Optional<MemberId> leader,
             long rosterIndex,
@@ -57,7 +57,7 @@ public final class StatusPublisher {
     StatusPublisher(RaftNode node, EventLoop callbacks) {
         this.node = node;
         this.callbacks = callbacks;
-        this.outlook = look();
+        this.loopState = capture();
     }
 
     public Term term() {
@@ -68,10 +68,13 @@ public final class StatusPublisher {
         return roster;
     }
 
-    /** Indexes and measurements as of now, the rest as of the last tick. Any thread. */
+    /**
+     * Returns the status. Indexes and metrics are current; the rest is as of the last tick. May be called from any
+     * thread.
+     */
     public Status status() {
-        Outlook seen = outlook;
-        long applied = appliedIndex; // in this order: none of them is beyond the next
+        LoopState seen = loopState;
+        long applied = appliedIndex; // read in this order, so that applied <= committed <= last
         long committed = commitIndex;
         long last = lastIndex;
         Vitals.Waiting waiting = new Vitals.Waiting(
@@ -90,8 +93,8 @@ public final class StatusPublisher {
                 seen.members,
                 node.machinesStatus(),
                 seen.obstacle,
-                node.observation().measurements().vitals(waiting),
-                node.observation().chronicle().events());
+                node.monitor().measurements().vitals(waiting),
+                node.monitor().chronicle().events());
     }
 
     public long lastIndex() {
@@ -102,7 +105,7 @@ public final class StatusPublisher {
         return commitIndex;
     }
 
-    /** Called by the node's loop, before anybody is told what came of it. */
+    /** Publishes the current indexes. Called on the node's event loop before callers are notified of the progress. */
     void progressed() {
         lastIndex = node.core().lastIndex();
         commitIndex = node.commitIndex();
@@ -117,14 +120,17 @@ public final class StatusPublisher {
         return rosters.add(consumer, () -> roster);
     }
 
-    /** Called by the node's loop. */
+    /** Called on the node's event loop. */
     void termChanged() {
         term = new Term(node.term(), leader());
         refresh();
-        terms.tell(term);
+        terms.publish(term);
     }
 
-    /** Called by the node's loop. Who joins may hear of a leader before it hears who that is. */
+    /**
+     * Called on the node's event loop. A joining member may learn the leader's id before it has the configuration with
+     * the leader's address.
+     */
     void rosterChanged() {
         if (term.leader().isEmpty() && leader().isPresent()) {
             termChanged();
@@ -136,24 +142,24 @@ public final class StatusPublisher {
                 peers(configuration, configuration::isLearner),
                 peers(configuration, configuration::isReplica));
         refresh();
-        rosters.tell(roster);
+        rosters.publish(roster);
     }
 
-    /** Called by the node's loop. */
+    /** Called on the node's event loop. */
     void refresh() {
         progressed();
-        Outlook before = outlook;
-        outlook = look();
-        node.observation().membersChanged(before.members, outlook.members);
+        LoopState before = loopState;
+        loopState = capture();
+        node.monitor().membersChanged(before.members, loopState.members);
     }
 
-    /** Called by the node's loop. */
+    /** Called on the node's event loop. */
     Packet.StatusReply statusReply(long requestId) {
         refresh();
         return StatusPackets.packet(requestId, status());
     }
 
-    private Outlook look() {
+    private LoopState capture() {
         RaftCore core = node.core();
         Map<MemberId, FollowerStatus> followers = new TreeMap<>();
         core.followers().forEach(follower -> followers.put(follower.member(), follower));
@@ -161,21 +167,22 @@ public final class StatusPublisher {
         for (Server server : node.configuration().servers()) {
             members.add(memberStatus(server, followers.get(server.id())));
         }
-        return new Outlook(
+        return new LoopState(
                 core.term(),
                 Optional.ofNullable(core.leader()),
                 core.configuration().index(),
                 Collections.unmodifiableList(members),
                 core.canCommit()
-                        ? disks()
-                        : obstacle(core, members) + node.links().refusal(),
-                node.own().size());
+                        ? diskObstacle()
+                        : obstacle(core, members) + node.peers().refusal(),
+                node.memberSession().size());
     }
 
-    /** Why the quorum that answers does not get on; empty if it does. */
-    private String disks() {
+    /** Explains why a responsive quorum is not committing; empty if it is committing. */
+    private String diskObstacle() {
         return node.isStalled()
-                ? "The disks of too many voters take nothing more, this member's own among them: see to their free space."
+                ? "The disks of too many voters, including this member's, are not accepting writes. Check"
+                        + " their free space."
                 : "";
     }
 
@@ -195,7 +202,7 @@ public final class StatusPublisher {
                     0,
                     node.level().highest());
         }
-        int known = node.links().saidLevel(id);
+        int known = node.peers().saidLevel(id);
         int level = known == 0 ? -1 : known;
         if (follower == null) {
             return new Status.MemberStatus(id, address, role(id), "unknown", -1, -1, -1, -1, level);
@@ -206,7 +213,7 @@ public final class StatusPublisher {
             return new Status.MemberStatus(id, address, role(id), state, -1, -1, -1, -1, level);
         }
         long match = follower.matchIndex();
-        long roundTrip = node.links().roundTripMicros(id);
+        long roundTrip = node.peers().roundTripMicros(id);
         return new Status.MemberStatus(id, address, role(id), state, match, lagOf(match), silentMs, roundTrip, level);
     }
 
@@ -231,16 +238,16 @@ public final class StatusPublisher {
         return follower.matchIndex() < node.commitIndex() ? "catching-up" : "ok";
     }
 
-    /** Why no append would be committed now. */
+    /** Explains why an append could not be committed now. */
     private static String obstacle(RaftCore core, List<Status.MemberStatus> members) {
         MemberId leader = core.leader();
         if (leader == null) {
-            return "Nobody leads, as far as this member knows.";
+            return "This member knows of no leader.";
         }
         if (core.role() != Role.LEADER) {
-            return "The leader, " + leader.brief() + ", was not heard of within an election timeout.";
+            return "No message was received from the leader, " + leader.brief() + ", within the election timeout.";
         }
-        return "Too few voters answer; these do not: "
+        return "Too few voters are reachable for a quorum. Unreachable voters: "
                 + members.stream()
                         .filter(member ->
                                 member.role().equals("voter") && member.state().equals(NodeMonitor.UNREACHABLE))
@@ -263,7 +270,7 @@ public final class StatusPublisher {
                 .toList();
     }
 
-    /** Those who watch one thing. */
+    /** The subscribers to one value. */
     private final class Watchers<T> {
         private final List<Consumer<T>> consumers = new CopyOnWriteArrayList<>();
 
@@ -275,7 +282,7 @@ public final class StatusPublisher {
             return () -> callbacks.execute(() -> consumers.remove(consumer));
         }
 
-        void tell(T value) {
+        void publish(T value) {
             consumers.forEach(consumer -> callbacks.execute(() -> {
                 if (consumers.contains(consumer)) {
                     consumer.accept(value);

@@ -1,24 +1,28 @@
 package dev.pando.runtime.read;
 
 /**
- * For how long a leader is sure that nobody else leads (§6.4.1). Whoever answers a round of its reads gives no vote for an election
- * timeout by its own clock: so each round that a quorum has answered is worth that time, from when it was asked for. That clocks
- * differ in rate is allowed for, up to a tenth. Knows no clock: it is told what monotonic time it is.
+ * Tracks the leader lease: the period during which no other member can be leader (§6.4.1). A follower that acknowledges
+ * a read round grants no vote for one election timeout on its own clock. Each round that a quorum acknowledges
+ * therefore extends the lease by that time, measured from the start of the round. Clock rates may differ by up to 10%.
+ * This class reads no clock: callers pass in the monotonic time.
  */
 final class LeaderLease {
     private final long lengthNanos;
 
-    /** The term that it was granted in; 0 before the first. */
+    /** The term in which the lease was granted; 0 before the first grant. */
     private long grantedTerm;
 
     private long untilNanos;
 
-    /** The first tick may come just after a follower has heard from the leader, and so count for nothing; and a tenth for the clocks. */
+    /**
+     * The lease is one tick shorter than the election timeout, because a follower's first tick may come just after it
+     * heard from the leader. A further 10% is deducted for clock drift.
+     */
     LeaderLease(int electionTicks, int tickMs) {
         lengthNanos = (electionTicks - 1) * (tickMs * 1_000_000L) / 10 * 9;
     }
 
-    /** A quorum has confirmed that this member leads in a term, after it was asked then. */
+    /** Extends the lease after a quorum confirmed leadership in a round that started at the given term and time. */
     void confirmed(long askedTerm, long askedNanos) {
         long until = askedNanos + lengthNanos;
         if (askedTerm != grantedTerm || until - untilNanos > 0) {
@@ -27,12 +31,12 @@ final class LeaderLease {
         }
     }
 
-    /** Whether whoever leads in this term is sure of it. */
+    /** Whether the lease is valid for this term at this time. */
     boolean lasts(long term, long nowNanos) {
         return term == grantedTerm && untilNanos - nowNanos > 0;
     }
 
-    /** Whether half of it is over: time to ask again. */
+    /** Whether more than half of the lease has elapsed, so that it should be renewed. */
     boolean isDue(long nowNanos) {
         return untilNanos - nowNanos < lengthNanos / 2;
     }

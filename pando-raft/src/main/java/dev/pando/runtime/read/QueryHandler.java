@@ -10,7 +10,7 @@ import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Clients' questions to this member's machines. Owned by the node's loop. */
+/** Serves client queries against this member's state machines. Runs on the node's event loop. */
 public final class QueryHandler {
     private final NodeContext node;
     private final MachineRegistry registry;
@@ -48,9 +48,9 @@ public final class QueryHandler {
 
     private String unknown(Packet.Query query) {
         return machines == null
-                ? "The log of this cluster belongs to its users: its members have no machines."
-                : "The member has no machine of the number " + query.machine() + ", but these: "
-                        + registry.machineNames() + ". All members register the same machines.";
+                ? "This cluster has no state machines, so it can't serve queries. It only provides a log."
+                : "This member has no state machine with id " + query.machine() + ". Registered state machines: "
+                        + registry.machineNames() + ". All members must register the same state machines.";
     }
 
     private void read(StateMachineRunner machines, Connection connection, Packet.Query query, long index) {
@@ -59,8 +59,8 @@ public final class QueryHandler {
             if (failure != null) {
                 refuse(connection, query, Rejections.refusal(failure));
             } else if (found.length > Packet.QueryReply.MAX_BYTES) {
-                String tooLarge = "The result of " + found.length + " bytes is larger than a client is sent, which is "
-                        + Packet.QueryReply.MAX_BYTES + ": ask for less at once.";
+                String tooLarge = "The query result is " + found.length + " bytes, which exceeds the limit of "
+                        + Packet.QueryReply.MAX_BYTES + " bytes for a response. Query less data at a time.";
                 refuse(connection, query, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, tooLarge));
             } else {
                 connection.send(node.group(), new Packet.QueryReply(query.requestId(), found));

@@ -6,89 +6,96 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Asks which index reads have to see, once for all of this member's callers that want to know at the same time. An answer holds for reads
- * that began before the question was put (§6.4); who comes while others are under way belongs to the next. Owned by the node's loop.
+ * Batches this member's concurrent reads into shared ReadIndex requests. A response is valid only for reads that began
+ * before the request was sent (§6.4), so a read that arrives while a request is in flight joins the next batch. Runs on
+ * the node's event loop.
  */
 public final class ReadIndexBatcher {
-    /** So that who reads beside somebody else need not wait for two answers; more would cost more than they spare. */
-    private static final int MOST_UNDER_WAY = 2;
+    /**
+     * Two, so that a read need not wait for another read's round trip before its own. More cost more than they save.
+     */
+    private static final int MAX_IN_FLIGHT = 2;
 
-    /** Asks the leader, or its rules where this member leads. */
-    public interface Way {
+    /** Sends a ReadIndex request to the leader, or to the local Raft core if this member is the leader. */
+    public interface Sender {
         void ask(Consumer<Packet> answer);
     }
 
-    private final Way way;
+    private final Sender sender;
 
-    /** An answer that takes longer may be lost: others don't wait for it. */
-    private final int patienceTicks;
+    /** A request older than this may be lost, and no longer holds back the next batch. */
+    private final int timeoutTicks;
 
     private List<Consumer<Packet>> waiting = new ArrayList<>();
 
-    /** Questions that are not answered. */
-    private final List<Question> underWay = new ArrayList<>();
+    /** Batches whose request has no response yet. */
+    private final List<Batch> inFlight = new ArrayList<>();
 
-    private static final class Question {
-        /** Who is told the answer. */
-        private List<Consumer<Packet>> asking;
+    private static final class Batch {
+        /** The callbacks that receive the response. */
+        private List<Consumer<Packet>> callbacks;
 
         private int ticks;
 
-        private Question(List<Consumer<Packet>> asking) {
-            this.asking = asking;
+        private Batch(List<Consumer<Packet>> callbacks) {
+            this.callbacks = callbacks;
         }
     }
 
-    public ReadIndexBatcher(Way way, int patienceTicks) {
-        this.way = way;
-        this.patienceTicks = patienceTicks;
+    public ReadIndexBatcher(Sender sender, int timeoutTicks) {
+        this.sender = sender;
+        this.timeoutTicks = timeoutTicks;
     }
 
-    /** @param answer hears the leader's answer, or a refusal, with any request id */
+    /**
+     * Adds a read to the next batch.
+     *
+     * @param answer receives the leader's response or a rejection; its request id is arbitrary
+     */
     public void add(Consumer<Packet> answer) {
         waiting.add(answer);
-        askIfDue();
+        sendIfDue();
     }
 
     public void tick() {
-        underWay.forEach(question -> question.ticks++);
-        askIfDue();
+        inFlight.forEach(batch -> batch.ticks++);
+        sendIfDue();
     }
 
-    /** The leader is connected again: what was asked before, or its answer, is lost. */
+    /** Resends all reads after a reconnect to the leader, because earlier requests or their responses are lost. */
     public void askAgain() {
         List<Consumer<Packet>> all = new ArrayList<>();
-        for (Question lost : underWay) {
-            all.addAll(lost.asking);
-            lost.asking = List.of();
+        for (Batch lost : inFlight) {
+            all.addAll(lost.callbacks);
+            lost.callbacks = List.of();
         }
-        underWay.clear();
+        inFlight.clear();
         all.addAll(waiting);
         waiting = all;
-        askIfDue();
+        sendIfDue();
     }
 
-    private void askIfDue() {
-        if (!waiting.isEmpty() && awaited() < MOST_UNDER_WAY) {
-            Question question = new Question(waiting);
+    private void sendIfDue() {
+        if (!waiting.isEmpty() && awaited() < MAX_IN_FLIGHT) {
+            Batch batch = new Batch(waiting);
             waiting = new ArrayList<>(waiting.size());
-            underWay.add(question);
-            way.ask(answer -> answered(question, answer));
+            inFlight.add(batch);
+            sender.ask(answer -> answered(batch, answer));
         }
     }
 
-    /** Those that others wait for. */
+    /** Counts the in-flight batches that have not timed out. */
     private int awaited() {
         int awaited = 0;
-        for (Question question : underWay) {
-            awaited += question.ticks < patienceTicks ? 1 : 0;
+        for (Batch batch : inFlight) {
+            awaited += batch.ticks < timeoutTicks ? 1 : 0;
         }
         return awaited;
     }
 
-    private void answered(Question question, Packet answer) {
-        underWay.remove(question);
-        question.asking.forEach(one -> one.accept(answer));
-        askIfDue();
+    private void answered(Batch batch, Packet answer) {
+        inFlight.remove(batch);
+        batch.callbacks.forEach(one -> one.accept(answer));
+        sendIfDue();
     }
 }

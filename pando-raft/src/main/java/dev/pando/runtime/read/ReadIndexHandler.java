@@ -7,14 +7,14 @@ import dev.pando.transport.Packet;
 import java.util.function.Consumer;
 
 /**
- * Which index a read has to see, as the leader says it: by a round of its rules (§6.4), or by its lease (§6.4.1). Owned by the node's
- * loop.
+ * Determines the read index on the leader, either through a quorum round of the Raft core (§6.4) or from the leader
+ * lease (§6.4.1). Runs on the node's event loop.
  */
 public final class ReadIndexHandler {
     private final NodeContext node;
     private final LeaderLease lease;
 
-    /** A round was asked for so that the lease goes on, and nobody has answered yet. */
+    /** Whether a quorum round to renew the lease is in flight. */
     private boolean isRenewing;
 
     public ReadIndexHandler(NodeContext node) {
@@ -22,10 +22,14 @@ public final class ReadIndexHandler {
         lease = new LeaderLease(node.electionTicks(), node.tickMs());
     }
 
-    /** @param reply hears {@link Packet.ReadIndexReply} or {@link Packet.Refused} */
+    /**
+     * Handles a ReadIndex request.
+     *
+     * @param reply receives {@link Packet.ReadIndexReply} or {@link Packet.Refused}
+     */
     public void read(Packet.ReadIndex read, Consumer<Packet> reply) {
         long index = node.commitIndex();
-        long nowNanos = node.loop().nanoTime(); // in this order: the lease lasted when the index was taken
+        long nowNanos = node.loop().nanoTime(); // read the time last: the lease must have been valid for the index
         if (!read.leaseSuffices() || !node.core().mayHoldLease() || !lease.lasts(node.term(), nowNanos)) {
             askQuorum(read.requestId(), reply);
             return;

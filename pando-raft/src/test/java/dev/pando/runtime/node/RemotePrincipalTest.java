@@ -48,7 +48,7 @@ final class RemotePrincipalTest {
     private static List<String> sayable(RemotePrincipal caller, boolean flag) throws ReflectiveOperationException {
         List<String> names = new ArrayList<>();
         for (Class<?> kind : Packet.class.getPermittedSubclasses()) {
-            if (caller.maySay(packet(kind, flag))) {
+            if (caller.maySend(packet(kind, flag))) {
                 names.add(kind.getSimpleName());
             }
         }
@@ -73,11 +73,11 @@ final class RemotePrincipalTest {
                         "Transfer",
                         "Status");
         assertThat(sayable(client, true)).doesNotContain("Append", "OpenSession");
-        assertThat(client.maySay(new Packet.OpenSession(1, 2, MEMBER, 0, false)))
+        assertThat(client.maySend(new Packet.OpenSession(1, 2, MEMBER, 0, false)))
                 .isFalse();
         Server server = new Server(MEMBER, "nowhere:1");
         for (Change addition : List.of(new Change.AddLearner(server), new Change.AddReplica(server))) {
-            assertThat(client.maySay(new Packet.Reconfigure(1, Reconfiguration.of(addition), false)))
+            assertThat(client.maySend(new Packet.Reconfigure(1, Reconfiguration.of(addition), false)))
                     .isFalse();
         }
     }

@@ -73,7 +73,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
         copyAndResume();
         cluster.cutOff(copy, List.of(original));
         copy.start(MemberBootstrap.Intent.RESUME, List.of());
-        assertStops(copy, "Member " + id + " runs at the address where its cluster knows it");
+        assertStops(copy, "Member " + id + " is already running at its registered address");
         assertGoesOn(original);
     }
 

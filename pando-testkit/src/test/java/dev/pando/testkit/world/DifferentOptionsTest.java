@@ -20,10 +20,11 @@ final class DifferentOptionsTest {
         cluster.await(SimulatedCluster.append(leader, "without it"));
         cluster.runFor(10_000);
         assertThat(SimulatedCluster.member(other).status().obstacle())
-                .startsWith("Nobody leads, as far as this member knows. Member ")
+                .startsWith("This member knows of no leader. Member ")
                 .endsWith(
-                        " refuses it: Members must agree on their options: the largest entry (maxEntryBytes) is 1048576 bytes"
-                                + " here and 1048576 there, the election timeout 1000 ms here and 2000 ms there.");
+                        " refuses it: All members must use the same options. The maximum entry size"
+                                + " (maxEntryBytes) is 1048576 bytes on the accepting member and 1048576 on the"
+                                + " connecting member; the election timeout is 1000 ms and 2000 ms respectively.");
         assertThat(cluster.leader()).isEqualTo(leader);
 
         other.kill();

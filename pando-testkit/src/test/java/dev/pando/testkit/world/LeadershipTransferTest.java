@@ -177,7 +177,7 @@ final class LeadershipTransferTest {
                 .isInstanceOf(NotDoneException.class)
                 .hasMessage("Leadership was not handed over: Member "
                         + id(target).brief() + " did not take over within 1000 ms; member "
-                        + id(leader).brief() + " leads on.");
+                        + id(leader).brief() + " is still the leader.");
         appends.forEach(append -> {
             cluster.runUntil(append::isDone, SOON_MS, "the leader goes on");
             assertThat(append).isCompleted();

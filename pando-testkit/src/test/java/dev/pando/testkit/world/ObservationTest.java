@@ -91,7 +91,7 @@ final class ObservationTest {
         cluster.runFor(900);
         assertThat(status(leader).obstacle()).isEmpty();
         cluster.runUntil(() -> !status(leader).canCommit(), 10_000, "the leader has noticed");
-        assertThat(status(leader).obstacle()).isEqualTo("Nobody leads, as far as this member knows.");
+        assertThat(status(leader).obstacle()).isEqualTo("This member knows of no leader.");
         assertThat(last(leader).kind()).isEqualTo(Kind.NO_LEADER);
     }
 

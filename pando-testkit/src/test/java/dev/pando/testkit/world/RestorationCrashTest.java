@@ -80,7 +80,7 @@ final class RestorationCrashTest {
                 machine.kill();
             } else {
                 assertThat(refusal).isInstanceOf(InvalidDataException.class);
-                halves += String.valueOf(refusal.getMessage()).contains("A backup was being restored into") ? 1 : 0;
+                halves += String.valueOf(refusal.getMessage()).contains("Restoring a backup into") ? 1 : 0;
             }
             machine.disk().wipe();
         }

@@ -49,7 +49,7 @@ final class RestoredDirectoryTest implements Machine.Owner {
         assertThat(end)
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("Member " + id + " has acknowledged entries up to")
-                .hasMessageContaining("its data was restored from an earlier copy");
+                .hasMessageContaining("Its data was restored from an earlier copy");
 
         restored.kill();
         RaftException refusal = restored.start(MemberBootstrap.Intent.RESUME, List.of());

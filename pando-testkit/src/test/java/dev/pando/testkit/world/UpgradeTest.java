@@ -274,8 +274,8 @@ final class UpgradeTest {
         assertThat(refusals).singleElement().satisfies(refusal -> assertThat(refusal)
                 .isInstanceOf(JoinException.class)
                 .hasMessage("The member was refused. " + first.address()
-                        + ": This cluster has reached protocol level 2, and you know level 1 at most: run a newer"
-                        + " version of Pando, which is not held back (maxProtocolLevel)."));
+                        + ": This cluster has reached protocol level 2, but the connecting member supports at most"
+                        + " level 1. Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel."));
         assertThat(cluster.configuration(first).servers()).hasSize(3);
 
         joiner.kill();
@@ -329,9 +329,9 @@ final class UpgradeTest {
         assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
         cluster.runFor(5_000);
         assertThat(SimulatedCluster.member(third).status().obstacle())
-                .contains("has reached protocol level 2, and you know level 1 at most")
+                .contains("has reached protocol level 2, but the connecting member supports at most level 1")
                 .contains("Member " + lost.id().brief()
-                        + " is not among the cluster's members: if it was removed, join as a new one instead.");
+                        + " is not among the cluster's members: if it was removed, join as a new member instead.");
     }
 
     /** An older member that is left behind, and is asked first, can't help, and ends nothing. */
@@ -384,8 +384,8 @@ final class UpgradeTest {
             assertThatExceptionOfType(InvalidDataException.class)
                     .isThrownBy(() -> new BackupRestorer(directory, backup, OLDER))
                     .withMessageStartingWith(
-                            "the backup is of a cluster that had reached protocol level 2, and this member"
-                                    + " goes up to level 1: ");
+                            "the backup is from a cluster that had reached protocol level 2, but this member"
+                                    + " supports at most level 1. ");
             assertThat(directory.identity()).isEmpty();
             new BackupRestorer(directory, backup, NEWER)
                     .run(new MemberId(7, 8), new ClusterId(9, 10), restored.address());
