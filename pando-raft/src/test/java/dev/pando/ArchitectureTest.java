@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** What module-info.java can't hold of docs/architecture.md. */
+/** What module-info.java can't hold of docs/internals/architecture.md. */
 final class ArchitectureTest {
     private static final JavaClasses PANDO = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())

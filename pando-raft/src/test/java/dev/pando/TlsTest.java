@@ -57,7 +57,7 @@ final class TlsTest {
         member.log().append("mark".getBytes(UTF_8));
     }
 
-    /** As docs/security.md tells: both are trusted, then certificates are by the next one, then that alone is trusted. */
+    /** As docs/operations/security.md tells: both are trusted, then certificates are by the next one, then that alone is trusted. */
     @Test
     void theAuthorityIsReplacedMemberByMemberWhileAClientAppends() {
         grow();

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The loop of docs/log.md, on a real member that stops and resumes. */
+/** The loop of docs/guide/log.md, on a real member that stops and resumes. */
 final class LatestValuesTest {
     private static final int COMPACT_EVERY = 500;
 

@@ -24,7 +24,7 @@ import dev.pando.core.membership.MemberId;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The cluster's protocol level, which rises when all know the next one (D15). */
+/** The cluster's protocol level, which rises when all know the next one. */
 class RaiseLevelTest {
 
     @Test

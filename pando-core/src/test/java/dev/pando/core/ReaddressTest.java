@@ -19,7 +19,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import org.junit.jupiter.api.Test;
 
-/** Members that are reached at another address from now on (D6). */
+/** Members that are reached at another address from now on. */
 class ReaddressTest {
 
     @Test

@@ -18,7 +18,7 @@ final class LimitMutants {
                             "Closing a loop does not release the threads that are blocked on its queue limit.",
                             RAFT.edit("internal/ThreadEventLoop", """
                             wakeThread();
-                            room.signalAll();
+                            capacityFreed.signalAll();
                             """, "wakeThread();"))
                     .ruleTestsAlone("Simulation does not use threads."),
             Mutant.of(
@@ -26,8 +26,8 @@ final class LimitMutants {
                             "An interrupted thread exceeds a loop's queue limit and loses its interrupt status.",
                             RAFT.edit(
                                     "internal/ThreadEventLoop",
-                                    "room.awaitUninterruptibly();",
-                                    "try { room.await(); } catch (InterruptedException e) { break; }"))
+                                    "capacityFreed.awaitUninterruptibly();",
+                                    "try { capacityFreed.await(); } catch (InterruptedException e) { break; }"))
                     .ruleTestsAlone("Simulation does not use threads."),
             Mutant.of(
                             "blocked-append-swallows-interrupt",

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * constant that other files use has no effect there.
  *
  * @param name begins with the mutant's row, if it has one: a row of the list of pitfalls, or P and the number of a bug
- *     that simulation found in Pando (docs/testing.md)
+ *     that simulation found in Pando (docs/internals/testing.md)
  * @param rows of these lists; empty for a mutant that guards a gap in the tests rather than a known bug
  * @param breaks one sentence: what no longer holds
  * @param edits of the sources, at least one

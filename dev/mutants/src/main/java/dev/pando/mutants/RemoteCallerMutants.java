@@ -55,7 +55,7 @@ final class RemoteCallerMutants {
             Mutant.of(
                     "client-may-skip-commands",
                     "A client can submit the admin operation that skips a command.",
-                    RAFT.edit("runtime/append/AppendRouter", "isOrder && session.owner() == null", "false")),
+                    RAFT.edit("runtime/append/AppendRouter", "isSkip && session.owner() == null", "false")),
             Mutant.of(
                     "member-opens-session-of-another",
                     "A member can open a session in another member's name.",

@@ -77,10 +77,10 @@ final class SessionMutants {
                     "A member sends what a former leader may have appended to the next one in a new session.",
                     RAFT.edit("runtime/append/MemberSession", """
                             void leaderChanged() {
-                                pausedTicks = 0;
+                                ticksUntilRetry = 0;
                             """, """
                             void leaderChanged() {
-                                pausedTicks = 0;
+                                ticksUntilRetry = 0;
                                 while (!inFlight.isEmpty()) {
                                     unsent.addFirst(inFlight.removeLast());
                                 }

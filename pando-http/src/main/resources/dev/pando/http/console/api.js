@@ -1,4 +1,4 @@
-// The member's HTTP server, as docs/http.md describes it. Every answer has a bound in time and bytes.
+// The member's HTTP server, as docs/reference/http.md describes it. Every answer has a bound in time and bytes.
 
 const TOKEN = "pando-token";
 const READ_LIMIT_MS = 8_000;

@@ -80,8 +80,7 @@ public final class LocalRecovery implements Recovery {
         if (identity.state() != Identity.State.ESTABLISHED) {
             String why =
                     switch (identity.state()) {
-                        case REMOVED ->
-                            " was removed from its cluster, or left it, so its data lacks later commits.";
+                        case REMOVED -> " was removed from its cluster, or left it, so its data lacks later commits.";
                         case LACKING -> " lacks entries that it had acknowledged.";
                         default -> " has not joined a cluster yet, so it has no data to recover.";
                     };

@@ -153,12 +153,13 @@ public final class MemberBootstrap {
         if (addresses.isEmpty() && repair.next() != null) {
             throw new InvalidDataException("The log in " + directory.path()
                     + " is corrupt, and this member knows of no other member to repair it from. If there"
-                            + " are other members, join through one of them with this data directory; the member"
-                            + " keeps its identity.");
+                    + " are other members, join through one of them with this data directory; the member"
+                    + " keeps its identity.");
         }
         long incarnation = environment.random();
         StartupRepairAcceptor acceptor = new StartupRepairAcceptor(loop, identity, incarnation, highestLevel());
-        Transport.Listening listening = environment.transport().listen(ListenAddresses.toBind(listen, options), acceptor);
+        Transport.Listening listening =
+                environment.transport().listen(ListenAddresses.toBind(listen, options), acceptor);
         CoreOptions bounds = coreOptions();
         Hello hello = new Hello(
                 ProtocolLevel.LOWEST,
@@ -248,7 +249,9 @@ public final class MemberBootstrap {
             }
         } catch (IOException e) {
             if (e instanceof CorruptLogException corrupt) {
-                log.warn("{} The member can't start until the missing data is fetched from other members.", corrupt.damage());
+                log.warn(
+                        "{} The member can't start until the missing data is fetched from other members.",
+                        corrupt.damage());
             }
             loops.close();
             throw new InvalidDataException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
@@ -303,8 +306,8 @@ public final class MemberBootstrap {
         if (found.state() == Identity.State.LACKING) {
             throw new InvalidDataException("The data of member " + found.member() + " in " + directory.path()
                     + " lacks entries that it had acknowledged: it was restored from an earlier copy, or"
-                            + " its disk lost them. Replace this member by joining as a new member with an empty"
-                            + " data directory.");
+                    + " its disk lost them. Replace this member by joining as a new member with an empty"
+                    + " data directory.");
         }
         boolean joinsAgain = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
         return found.withAdvertised(advertised)
@@ -319,7 +322,7 @@ public final class MemberBootstrap {
                     case RESUME ->
                         throw new InvalidDataException("There is no member in " + directory.path()
                                 + ": nothing to resume. Check that the right disk is mounted. Use start to"
-                                        + " create a new cluster, or join to enter an existing one.");
+                                + " create a new cluster, or join to enter an existing one.");
                     case START ->
                         new Identity(
                                 id,
@@ -358,8 +361,10 @@ public final class MemberBootstrap {
             Intent intent) {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         CompletableFuture<Void> voting = new CompletableFuture<>();
-        EntryDispatcher dispatcher = new EntryDispatcher(loops.delivery, store, loops::unreadable, loops::userCodeBroke);
-        IdentityStore identityStore = new IdentityStore(loops.node, loops.writer, directory, identity, log, loops::diskFailed);
+        EntryDispatcher dispatcher =
+                new EntryDispatcher(loops.delivery, store, loops::unreadable, loops::userCodeBroke);
+        IdentityStore identityStore =
+                new IdentityStore(loops.node, loops.writer, directory, identity, log, loops::diskFailed);
         MemberShutdown shutdown =
                 new MemberShutdown(environment, loops, listening, directory, store, dispatcher, log, closed);
         RaftNode node = new RaftNode(

@@ -56,13 +56,17 @@ public final class MemberLauncher {
     }
 
     /** Repairs the member's log from the other members' copies, and waits until the repair is complete. */
-    private static void repairLog(RaftOptions options, String listen, List<String> via, InvalidDataException corruption) {
-        String what = corruption.getCause() instanceof CorruptLogException corrupt ? corrupt.damage() : corruption.getMessage();
+    private static void repairLog(
+            RaftOptions options, String listen, List<String> via, InvalidDataException corruption) {
+        String what = corruption.getCause() instanceof CorruptLogException corrupt
+                ? corrupt.damage()
+                : corruption.getMessage();
         StartupRepair repair;
         try {
             repair = new MemberBootstrap(environment(options, listen), options).mend(listen, via);
         } catch (RaftException e) {
-            boolean isTooNew = e.getCause() instanceof UnknownFormatException; // the version that wrote it can repair it
+            boolean isTooNew =
+                    e.getCause() instanceof UnknownFormatException; // the version that wrote it can repair it
             RaftException first = isTooNew ? e : corruption;
             first.addSuppressed(isTooNew ? corruption : e);
             throw first;

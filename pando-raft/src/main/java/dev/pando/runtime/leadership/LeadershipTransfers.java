@@ -66,8 +66,8 @@ public final class LeadershipTransfers {
         if (leader == null) {
             reply.accept(new Packet.Refused(request.requestId(), node.refusals().noLeader()));
         } else if (pending.size() == MAX_WAITING) {
-            reply.accept(refused(request, Packet.Refusal.Code.BUSY,
-                    "Too many leadership transfers are pending. Retry later."));
+            reply.accept(refused(
+                    request, Packet.Refusal.Code.BUSY, "Too many leadership transfers are pending. Retry later."));
         } else if (node.leads()) {
             begin(request, reply);
         } else if (request.forwarded()) {
@@ -164,8 +164,9 @@ public final class LeadershipTransfers {
             return new Packet.Transferred(p.request.requestId(), node.term(), leader);
         } else if (leader.equals(p.from)) {
             return refused(
-                    p.request, Packet.Refusal.Code.INVALID, "The leadership transfer failed: member "
-                            + leader.brief() + " was re-elected.");
+                    p.request,
+                    Packet.Refusal.Code.INVALID,
+                    "The leadership transfer failed: member " + leader.brief() + " was re-elected.");
         }
         return refused(
                 p.request,
@@ -196,8 +197,8 @@ public final class LeadershipTransfers {
         return refused(
                 request,
                 Packet.Refusal.Code.INVALID,
-                "Member " + target.brief() + " did not take over within " + node.electionTimeoutMs()
-                        + " ms; member " + node.self().brief() + " is still the leader.");
+                "Member " + target.brief() + " did not take over within " + node.electionTimeoutMs() + " ms; member "
+                        + node.self().brief() + " is still the leader.");
     }
 
     /** Completes all pending requests when the member stops. The outcome is unknown unless the leader reported it. */

@@ -79,7 +79,8 @@ public final class StalledLeaderMonitor {
 
     private void transferLeadership() {
         if (!isLogged) {
-            node.log().info("Transferring leadership: this member's disk is stalled while the followers make progress.");
+            node.log()
+                    .info("Transferring leadership: this member's disk is stalled while the followers make progress.");
         }
         boolean isFirst = !isLogged;
         isLogged = true;

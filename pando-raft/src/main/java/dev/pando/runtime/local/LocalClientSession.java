@@ -42,7 +42,7 @@ final class LocalClientSession implements ClientSession {
         if (!matcher.matches()) {
             throw new IllegalArgumentException("'" + (id.length() > 50 ? id.substring(0, 50) + "…" : id)
                     + "' is not a valid session id. Use the id returned when the session was opened: 16"
-                            + " hexadecimal digits, a dash and a number.");
+                    + " hexadecimal digits, a dash and a number.");
         }
         return new LocalClientSession(
                 member, Long.parseUnsignedLong(matcher.group(1), 16), Long.parseLong(matcher.group(2)));
@@ -55,7 +55,8 @@ final class LocalClientSession implements ClientSession {
 
     @Override
     public CompletableFuture<Void> renew() {
-        return member.submit(new ProxiedAppend(session, opened, 0, 0, List.of())).thenApply(nothing -> null);
+        return member.submit(new ProxiedAppend(session, opened, 0, 0, List.of()))
+                .thenApply(nothing -> null);
     }
 
     @Override
@@ -121,7 +122,8 @@ final class LocalClientSession implements ClientSession {
             byte[] encoded = type().commands().encode(command);
             EntryTooLargeException tooLarge = member.refusalOf(encoded.length);
             if (tooLarge != null) {
-                return CompletableFuture.failedFuture(tooLarge); // the sequence number stays unused for the next command
+                return CompletableFuture.failedFuture(
+                        tooLarge); // the sequence number stays unused for the next command
             }
             Function<List<Object>, R> result =
                     outcomes -> CommandOutcome.decode((byte[]) outcomes.get(0), type().results())

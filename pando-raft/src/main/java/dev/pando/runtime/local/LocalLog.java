@@ -201,7 +201,8 @@ public final class LocalLog implements Log {
                 Thread.currentThread().interrupt();
                 throw new NotDoneException(
                         "The thread was interrupted while waiting for pending appends; the payload was"
-                                + " not appended.", e);
+                                + " not appended.",
+                        e);
             }
         }
     }
@@ -255,7 +256,8 @@ public final class LocalLog implements Log {
         }
         limiter.close();
         List<PendingAppend<?>> unsent = node.memberSession().gathering().close();
-        dispatcher.loop()
+        dispatcher
+                .loop()
                 .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
                         "The member stopped during log compaction. Either the previous or the new"
                                 + " snapshot is in effect.",
@@ -271,14 +273,14 @@ public final class LocalLog implements Log {
                 () -> new OutcomeUnknownException("Timed out waiting for log compaction."),
                 e -> new OutcomeUnknownException(
                         "The thread was interrupted while waiting for log compaction, which continues in"
-                                + " the background.", e));
+                                + " the background.",
+                        e));
     }
 
     @Override
     public CompletableFuture<Void> compactAsync(long until, Iterable<byte[]> events) {
         if (until < 1) {
-            throw new IllegalArgumentException(
-                    "The index to compact up to must be 1 or greater, not " + until + ".");
+            throw new IllegalArgumentException("The index to compact up to must be 1 or greater, not " + until + ".");
         }
         Objects.requireNonNull(events);
         checkNoStateMachines();
@@ -302,7 +304,8 @@ public final class LocalLog implements Log {
 
     @Override
     public Optional<Snapshot> snapshot() {
-        return LocalSnapshot.open(store, corruption -> node.repairCoordinator().found(corruption, CorruptionListener.APPLICATION_RETRIES));
+        return LocalSnapshot.open(store, corruption -> node.repairCoordinator()
+                .found(corruption, CorruptionListener.APPLICATION_RETRIES));
     }
 
     @Override
@@ -321,8 +324,8 @@ public final class LocalLog implements Log {
     public Listener listen(long fromIndex, int bufferBytes) {
         if (fromIndex < 1 || bufferBytes < 1) {
             throw new IllegalArgumentException(
-                    "A listener needs a start index of at least 1 and a buffer of at least 1 byte, but"
-                            + " got index " + fromIndex + " and " + bufferBytes + " bytes.");
+                    "A listener needs a start index of at least 1 and a buffer of at least 1 byte, but" + " got index "
+                            + fromIndex + " and " + bufferBytes + " bytes.");
         }
         FeedSource source = new FeedSource();
         BufferedListener listener = new BufferedListener(bufferBytes, source);

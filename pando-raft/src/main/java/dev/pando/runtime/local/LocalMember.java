@@ -123,7 +123,7 @@ public final class LocalMember implements Member {
                 2 * appendTimeoutMs,
                 () -> new OutcomeUnknownException(
                         "The skip request timed out; the command may still be skipped. Check the status, and"
-                        + " retry if the state machines are still halted."),
+                                + " retry if the state machines are still halted."),
                 e -> new OutcomeUnknownException(
                         "The thread was interrupted while waiting; the command may still be skipped.", e));
     }
@@ -140,9 +140,8 @@ public final class LocalMember implements Member {
             long haltedIndex =
                     status.machines().map(MachinesStatus::haltedIndex).orElse(0L);
             if (haltedIndex != index) {
-                return CompletableFuture.failedFuture(
-                        new NotDoneException(
-                                "Nothing was skipped, because the leader's state machines are not halted at "
+                return CompletableFuture.failedFuture(new NotDoneException(
+                        "Nothing was skipped, because the leader's state machines are not halted at "
                                 + index
                                 + ". The failure may be local to this member. Fix the cause and resume the member,"
                                 + " or replace it."));

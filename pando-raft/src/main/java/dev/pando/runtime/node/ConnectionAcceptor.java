@@ -50,8 +50,8 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     public Verdict greet(Hello hello) {
         RaftNode here = node;
         if (hello.incarnation() == incarnation) {
-            return new Verdict.Refusal(Verdict.Code.ITSELF,
-                    "The connection was rejected because the member connected to itself.");
+            return new Verdict.Refusal(
+                    Verdict.Code.ITSELF, "The connection was rejected because the member connected to itself.");
         }
         if (here == null) {
             return new Verdict.Refusal(Verdict.Code.CLOSED, "The member is still starting. Retry shortly.");
@@ -107,8 +107,8 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             return new Verdict.Refusal(
                     Verdict.Code.OPTIONS,
                     ("All members must use the same options. The maximum entry size (maxEntryBytes) is %d"
-                            + " bytes on the accepting member and %d on the connecting member; the election"
-                            + " timeout is %d ms and %d ms respectively.")
+                                    + " bytes on the accepting member and %d on the connecting member; the election"
+                                    + " timeout is %d ms and %d ms respectively.")
                             .formatted(
                                     here.maxEntryBytes(),
                                     hello.maxEntryBytes(),

@@ -114,7 +114,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
     void leaderReachable() {
         refuseWhere(
                 f -> !(f.request() instanceof Packet.ReadIndex),
-                        "The connection to the leader was lost. Retry the request.");
+                "The connection to the leader was lost. Retry the request.");
         byQuorum.askAgain();
         byLease.askAgain();
     }

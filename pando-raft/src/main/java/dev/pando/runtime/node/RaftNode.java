@@ -161,8 +161,8 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         this.level = new ProtocolLevelManager(this, peers, parts.highestLevel());
         this.dialer = new PeerDialer(this, parts, level);
         this.repairCoordinator = new RepairCoordinator(this, parts, monitor, dialer, this, this::machines);
-        this.applier =
-                new Applier(loop, parts.readerLoop(), parts.store(), core::durableIndex, this::applied, repairCoordinator::found);
+        this.applier = new Applier(
+                loop, parts.readerLoop(), parts.store(), core::durableIndex, this::applied, repairCoordinator::found);
         this.priorityMonitor = new LeaderPriorityMonitor(this, peers);
         this.stalledLeader = new StalledLeaderMonitor(this);
         this.memberSession = new MemberSession(
@@ -209,7 +209,8 @@ public final class RaftNode implements NodeContext, SnapshotListener {
     public void bootstrapCluster() {
         ask(id -> new Event.Found(id, Configuration.of(new Server(self(), advertised()))), outcome -> {
             if (outcome instanceof Outcome.Refused refused) {
-                fail(new IllegalStateException("The Raft core rejected bootstrapping the cluster: " + refused.detail()));
+                fail(new IllegalStateException(
+                        "The Raft core rejected bootstrapping the cluster: " + refused.detail()));
             }
         });
     }
@@ -402,13 +403,11 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         }
         if (core.lackingIndex() != 0 && !stopped) {
             parts.identity().lacking();
-            fail(
-                    new InvalidDataException(
-                            "Member " + self() + " has acknowledged entries up to " + core.lackingIndex()
-                                    + ", but its log ends at " + core.lastIndex()
-                                    + ". Its data was restored from an earlier copy, or its disk lost synced"
-                                    + " writes. The data can't be used again: replace this member by joining as a"
-                                    + " new member with an empty data directory."));
+            fail(new InvalidDataException("Member " + self() + " has acknowledged entries up to " + core.lackingIndex()
+                    + ", but its log ends at " + core.lastIndex()
+                    + ". Its data was restored from an earlier copy, or its disk lost synced"
+                    + " writes. The data can't be used again: replace this member by joining as a"
+                    + " new member with an empty data directory."));
         }
     }
 

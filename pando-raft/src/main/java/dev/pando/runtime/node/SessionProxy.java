@@ -114,24 +114,24 @@ public final class SessionProxy implements Connection {
     public void begin(ProxiedAppend append) {
         loop.execute(() -> {
             if (bytes > 0 && bytes + append.bytes() > MAX_BYTES) {
-                callbacks.execute(
-                        () -> append.fail(
-                                new NotDoneException(
-                                        "Too much data is in flight through this member; the request was"
-                                                + " not sent. Retry after earlier requests complete.")));
+                callbacks.execute(() -> append.fail(
+                        new NotDoneException("Too much data is in flight through this member; the request was"
+                                + " not sent. Retry after earlier requests complete.")));
                 return;
             }
             bytes += append.bytes();
             inFlight.computeIfAbsent(append.session(), session -> new ArrayList<>())
                     .add(append);
-            append.setDeadlineTimer(loop.schedule(timeoutNanos, () -> end(append, () -> append.fail(timedOut(append)))));
+            append.setDeadlineTimer(
+                    loop.schedule(timeoutNanos, () -> end(append, () -> append.fail(timedOut(append)))));
             send(append);
         });
     }
 
     private static OutcomeUnknownException timedOut(ProxiedAppend append) {
         return new OutcomeUnknownException(
-                "The request timed out. It may have taken effect or may still do so, at most once." + append.lastRejection());
+                "The request timed out. It may have taken effect or may still do so, at most once."
+                        + append.lastRejection());
     }
 
     private static RaftException isClosed(ProxiedAppend append) {
@@ -154,7 +154,7 @@ public final class SessionProxy implements Connection {
                     append,
                     () -> append.fail(new OutcomeUnknownException(
                             "The request took effect exactly once, but it is too old for its result to be known:"
-                            + " the session has reached sequence number " + last + ".")));
+                                    + " the session has reached sequence number " + last + ".")));
             return;
         }
         retryAfter(append, RESEND_TIMEOUT_NANOS);
@@ -232,7 +232,7 @@ public final class SessionProxy implements Connection {
                         append,
                         () -> append.fail(new OutcomeUnknownException(refusal.detail()
                                 + " Requests already sent in this session may have taken effect. Open a"
-                                        + " new session.")));
+                                + " new session.")));
             case INVALID -> {
                 if (concernsAppend) {
                     end(append, () -> append.fail(new NotDoneException(refusal.detail())));

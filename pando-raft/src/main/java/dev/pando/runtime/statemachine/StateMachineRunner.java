@@ -25,7 +25,6 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.metrics.NodeMonitor;
-import dev.pando.runtime.session.CommandOutcome;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.snapshot.AppliedState;

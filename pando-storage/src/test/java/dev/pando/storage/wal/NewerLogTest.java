@@ -36,7 +36,7 @@ import java.util.SplittableRandom;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** A log that a newer version has gone on with: an older one refuses it by name, and leaves every byte as it was (D15). */
+/** A log that a newer version has gone on with: an older one refuses it by name, and leaves every byte as it was. */
 class NewerLogTest {
     private static final Path GROUP = Path.of("/group");
     private static final Configuration LEVEL_2 =

@@ -6,7 +6,7 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Members whose options can't work together refuse each other by name, and the others go on (D15). */
+/** Members whose options can't work together refuse each other by name, and the others go on. */
 final class DifferentOptionsTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final Machine other = cluster.othersThan(cluster.leader()).get(0);
@@ -21,10 +21,9 @@ final class DifferentOptionsTest {
         cluster.runFor(10_000);
         assertThat(SimulatedCluster.member(other).status().obstacle())
                 .startsWith("This member knows of no leader. Member ")
-                .endsWith(
-                        " refuses it: All members must use the same options. The maximum entry size"
-                                + " (maxEntryBytes) is 1048576 bytes on the accepting member and 1048576 on the"
-                                + " connecting member; the election timeout is 1000 ms and 2000 ms respectively.");
+                .endsWith(" refuses it: All members must use the same options. The maximum entry size"
+                        + " (maxEntryBytes) is 1048576 bytes on the accepting member and 1048576 on the"
+                        + " connecting member; the election timeout is 1000 ms and 2000 ms respectively.");
         assertThat(cluster.leader()).isEqualTo(leader);
 
         other.kill();

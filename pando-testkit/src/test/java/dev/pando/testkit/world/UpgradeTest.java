@@ -34,7 +34,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A cluster goes from one version to the next, member by member: the older knows protocol level 1, the newer 2 as well (D15). */
+/** A cluster goes from one version to the next, member by member: the older knows protocol level 1, the newer 2 as well. */
 final class UpgradeTest {
     private static final int OLDER = 1;
     private static final int NEWER = 2;
@@ -271,11 +271,15 @@ final class UpgradeTest {
         assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of(first.address())))
                 .isNull();
         cluster.runFor(10_000);
-        assertThat(refusals).singleElement().satisfies(refusal -> assertThat(refusal)
-                .isInstanceOf(JoinException.class)
-                .hasMessage("The member was refused. " + first.address()
-                        + ": This cluster has reached protocol level 2, but the connecting member supports at most"
-                        + " level 1. Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel."));
+        assertThat(refusals)
+                .singleElement()
+                .satisfies(
+                        refusal -> assertThat(refusal)
+                                .isInstanceOf(JoinException.class)
+                                .hasMessage(
+                                        "The member was refused. " + first.address()
+                                                + ": This cluster has reached protocol level 2, but the connecting member supports at most"
+                                                + " level 1. Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel."));
         assertThat(cluster.configuration(first).servers()).hasSize(3);
 
         joiner.kill();

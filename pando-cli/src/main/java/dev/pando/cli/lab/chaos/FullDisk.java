@@ -14,7 +14,7 @@ final class FullDisk implements Fault {
      * Part of the message that a member logs when its disk is full. A client cannot be used to detect this, because
      * none can connect while a majority is out of space.
      */
-    private static final String DISK_FULL_MESSAGE = "has no room for";
+    private static final String DISK_FULL_MESSAGE = "is full: there is no space for";
 
     private final Disks disks;
     private final Victims victims;
