@@ -23,6 +23,8 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.runtime.env to
             dev.pando.testkit;
+    exports dev.pando.runtime.repair to
+            dev.pando.testkit;
     exports dev.pando.runtime.local to
             dev.pando.testkit;
 }

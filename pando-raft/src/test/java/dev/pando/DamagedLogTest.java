@@ -210,7 +210,7 @@ final class DamagedLogTest {
         for (CompletableFuture<Member> start : starts) {
             assertThatThrownBy(start::join)
                     .hasCauseInstanceOf(InvalidDataException.class)
-                    .hasMessageContaining(".log is damaged at offset")
+                    .hasMessageContaining(".log is corrupt at offset")
                     .hasMessageContaining("made no progress for 1500 ms");
         }
     }
@@ -284,7 +284,7 @@ final class DamagedLogTest {
         damage(0, lines.get(10));
         assertThatThrownBy(() -> options(0).joinTimeout(Duration.ofMillis(300)).resume(addresses.get(0)))
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContaining(".log is damaged at offset")
+                .hasMessageContaining(".log is corrupt at offset")
                 .hasMessageContaining("The repair from other members made no progress")
                 .hasMessageContaining("Start this member again when more members are running");
     }

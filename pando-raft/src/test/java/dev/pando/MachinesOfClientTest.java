@@ -95,11 +95,11 @@ final class MachinesOfClientTest {
                     .withMessageContaining("Submit a command instead of appending");
             assertThatExceptionOfType(OutcomeUnknownException.class)
                     .isThrownBy(() -> client.machine(other).submit("tree"))
-                    .withMessageContaining("but these: words");
+                    .withMessageContaining("it has: words");
             assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.machine(other).read("tree"))
                     .withMessageContaining("machine other")
-                    .withMessageContaining("but these: words");
+                    .withMessageContaining("it has: words");
             assertThat(client.machine(WordCount.TYPE).submit("tree")).isEqualTo(1);
         }
     }

@@ -244,7 +244,7 @@ final class MachinesTest {
                     .withMessageContaining("can't be appended to or compacted");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> member.machine(new MachineType<>("other", Codec.strings(), LONGS)))
-                    .withMessageContaining("no machine 'other'");
+                    .withMessageContaining("no state machine 'other'");
         }
     }
 

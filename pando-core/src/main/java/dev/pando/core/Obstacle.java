@@ -3,7 +3,7 @@ package dev.pando.core;
 import dev.pando.core.Outcome.Reason;
 
 /**
- * The reason why a request cannot be carried out.
+ * The reason why a request was rejected.
  *
  * @param detail a human-readable explanation
  */

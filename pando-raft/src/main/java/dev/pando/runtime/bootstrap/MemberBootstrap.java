@@ -105,13 +105,13 @@ public final class MemberBootstrap {
 
     /**
      * Starts repairing a member's log from the other members' copies. Use it after a start failed because of
-     * corruption; see {@link #isMendable}.
+     * corruption; see {@link #isRepairable}.
      *
      * @param listen as for {@link #up}
      * @param via addresses of other members, in addition to those recorded in the log
      * @throws InvalidDataException if other members can't repair the corruption, or no other member is known
      */
-    public StartupRepair mend(String listen, List<String> via) {
+    public StartupRepair repair(String listen, List<String> via) {
         EventLoop loop =
                 environment.loop("pando-repair", failure -> log.say(Level.ERROR, failure, "The log repair failed."));
         try {
@@ -122,7 +122,7 @@ public final class MemberBootstrap {
                             Integer.toString(ListenAddresses.parse(listen).port()));
             DataDirectory directory = DataDirectory.openExisting(environment.disk(), path, logOptions(loop));
             try {
-                return mend(directory, listen, via, loop);
+                return repair(directory, listen, via, loop);
             } catch (IOException | RuntimeException e) {
                 DataDirectories.close(directory, log);
                 throw e;
@@ -138,7 +138,7 @@ public final class MemberBootstrap {
         }
     }
 
-    private StartupRepair mend(DataDirectory directory, String listen, List<String> via, EventLoop loop)
+    private StartupRepair repair(DataDirectory directory, String listen, List<String> via, EventLoop loop)
             throws IOException {
         Identity identity = directory.identity().orElseThrow();
         log.isOf(identity.member());
@@ -184,8 +184,8 @@ public final class MemberBootstrap {
                 listening);
     }
 
-    /** Whether a start failed because the log is corrupt, in which case {@link #mend} may help. */
-    public static boolean isMendable(RaftException refusal) {
+    /** Whether a start failed because the log is corrupt, in which case {@link #repair} may help. */
+    public static boolean isRepairable(RaftException refusal) {
         return refusal.getCause() instanceof CorruptLogException;
     }
 

@@ -42,7 +42,7 @@ public final class MemberLauncher {
         try {
             return up(intent, options, listen, startup -> startup.up(intent, listen, via));
         } catch (InvalidDataException e) {
-            if (!MemberBootstrap.isMendable(e)) {
+            if (!MemberBootstrap.isRepairable(e)) {
                 throw e;
             }
             repairLog(options, listen, via, e);
@@ -63,7 +63,7 @@ public final class MemberLauncher {
                 : corruption.getMessage();
         StartupRepair repair;
         try {
-            repair = new MemberBootstrap(environment(options, listen), options).mend(listen, via);
+            repair = new MemberBootstrap(environment(options, listen), options).repair(listen, via);
         } catch (RaftException e) {
             boolean isTooNew =
                     e.getCause() instanceof UnknownFormatException; // the version that wrote it can repair it

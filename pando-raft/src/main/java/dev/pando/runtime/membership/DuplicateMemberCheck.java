@@ -59,8 +59,8 @@ public final class DuplicateMemberCheck {
     /**
      * Starts the check. Must be called on the event loop, where the callbacks also run.
      *
-     * @param isFree called if the member may take part in the cluster
-     * @param isWrong called if another process is running as this member, or a hint address belongs to another cluster
+     * @param onSuccess called if the member may take part in the cluster
+     * @param onConflict called if another process is running as this member, or a hint address belongs to another cluster
      */
     public void ask(Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
         attempts++;

@@ -261,7 +261,7 @@ public final class Machine {
         CompletableFuture<Void> whole;
         try {
             whole = new MemberBootstrap(begun, options(new Admission(via, false, null)))
-                    .mend(address(), via)
+                    .repair(address(), via)
                     .whole();
         } catch (RaftException e) {
             whole = CompletableFuture.failedFuture(e);
