@@ -354,6 +354,8 @@
                 <requireMavenVersion>
                   <version>[3.8,)</version>
                 </requireMavenVersion>
+                <!-- A misspelt profile would otherwise skip its checks and still pass. -->
+                <requireProfileIdsExist/>
               </rules>
             </configuration>
           </execution>
