@@ -647,7 +647,7 @@ public final class Cluster implements Machine.Owner {
             return;
         }
         boolean isDamaged =
-                disks.hasCorruption(machine) || (disks.wasCorrupted(machine) && MemberBootstrap.isMendable(refusal));
+                disks.hasCorruption(machine) || (disks.wasCorrupted(machine) && MemberBootstrap.isRepairable(refusal));
         if (isDamaged && isUnusable) {
             reached.reached(Situation.DAMAGE_FOUND);
             repair(machine, refusal);
@@ -659,7 +659,7 @@ public final class Cluster implements Machine.Owner {
 
     /** Repairs a corrupt member from its peers, which have the data and must be able to supply it. */
     private void repair(Machine machine, RaftException refusal) {
-        if (!MemberBootstrap.isMendable(refusal)) {
+        if (!MemberBootstrap.isRepairable(refusal)) {
             onViolation.accept(new Violation(
                     "MembersComeBack",
                     machine + " is corrupt, but does not try to repair from its peers: " + refusal.getMessage(),

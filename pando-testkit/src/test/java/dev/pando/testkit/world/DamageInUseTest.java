@@ -512,7 +512,7 @@ final class DamageInUseTest {
                 cluster.othersThan(machine).stream().map(Machine::address).toList();
         assertThat(machine.start(MemberBootstrap.Intent.RESUME, others))
                 .isNotNull()
-                .matches(MemberBootstrap::isMendable);
+                .matches(MemberBootstrap::isRepairable);
         List<Boolean> ends = new ArrayList<>();
         machine.repair(others, failure -> ends.add(failure == null));
         cluster.runUntil(() -> !ends.isEmpty(), 60_000, "the repair is over");

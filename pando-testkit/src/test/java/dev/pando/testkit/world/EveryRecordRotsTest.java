@@ -78,7 +78,7 @@ final class EveryRecordRotsTest {
                 assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of()))
                         .as("%s", what)
                         .isNotNull()
-                        .matches(MemberBootstrap::isMendable);
+                        .matches(MemberBootstrap::isRepairable);
                 machine.repair(List.of(), ends::add);
             }
             cluster.runUntil(() -> ends.size() == damaged.size(), 60_000, what + " are mended");

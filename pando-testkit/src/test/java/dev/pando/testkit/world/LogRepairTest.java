@@ -63,7 +63,7 @@ final class LogRepairTest {
         List<String> others =
                 cluster.othersThan(machine).stream().map(Machine::address).toList();
         RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, others);
-        assertThat(refusal).isNotNull().matches(MemberBootstrap::isMendable);
+        assertThat(refusal).isNotNull().matches(MemberBootstrap::isRepairable);
         List<@Nullable Throwable> ends = new ArrayList<>();
         machine.repair(others, ends::add);
         cluster.runUntil(() -> !ends.isEmpty(), 60_000, "the repair is over");

@@ -56,7 +56,7 @@ final class RestoredVoteTest {
         List<String> others = List.of(leader.address(), successor.address());
         assertThat(victim.start(MemberBootstrap.Intent.RESUME, others))
                 .isNotNull()
-                .matches(MemberBootstrap::isMendable);
+                .matches(MemberBootstrap::isRepairable);
         List<@Nullable Throwable> failures = new ArrayList<>();
         victim.repair(others, failures::add);
         cluster.runUntil(() -> !failures.isEmpty(), 60_000, "the repair has ended");

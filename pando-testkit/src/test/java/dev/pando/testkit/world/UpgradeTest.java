@@ -277,7 +277,7 @@ final class UpgradeTest {
                         refusal -> assertThat(refusal)
                                 .isInstanceOf(JoinException.class)
                                 .hasMessage(
-                                        "The member was refused. " + first.address()
+                                        "The cluster refused the join request. " + first.address()
                                                 + ": This cluster has reached protocol level 2, but the connecting member supports at most"
                                                 + " level 1. Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel."));
         assertThat(cluster.configuration(first).servers()).hasSize(3);
