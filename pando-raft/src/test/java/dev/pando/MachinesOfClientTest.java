@@ -99,7 +99,7 @@ final class MachinesOfClientTest {
             assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.machine(other).read("tree"))
                     .withMessageContaining("machine other")
-                    .withMessageContaining("it has: words");
+                    .withMessageContaining("Registered state machines: words");
             assertThat(client.machine(WordCount.TYPE).submit("tree")).isEqualTo(1);
         }
     }

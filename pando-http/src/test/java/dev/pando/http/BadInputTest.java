@@ -47,7 +47,7 @@ class BadInputTest {
         POST   | /log                     | {"payloadBase64": "*"}      | 400 | Invalid payload
         POST   | /log                     | nonsense                    | 400 | Invalid payload
         PUT    | /log                     | x                           | 405 | supports POST, GET, not PUT
-        PUT    | /sessions/nonsense       |                             | 400 | 'nonsense' is no session
+        PUT    | /sessions/nonsense       |                             | 400 | 'nonsense' is not a valid session id
         GET    | /map                     |                             | 409 | started without a map
         GET    | /map/a                   |                             | 409 | started without a map
         PUT    | /map/a                   | x                           | 409 | started without a map

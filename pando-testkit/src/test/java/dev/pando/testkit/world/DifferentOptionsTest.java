@@ -21,7 +21,7 @@ final class DifferentOptionsTest {
         cluster.runFor(10_000);
         assertThat(SimulatedCluster.member(other).status().obstacle())
                 .startsWith("This member knows of no leader. Member ")
-                .endsWith(" refuses it: All members must use the same options. The maximum entry size"
+                .endsWith(" rejects this member: All members must use the same options. The maximum entry size"
                         + " (maxEntryBytes) is 1048576 bytes on the accepting member and 1048576 on the"
                         + " connecting member; the election timeout is 1000 ms and 2000 ms respectively.");
         assertThat(cluster.leader()).isEqualTo(leader);

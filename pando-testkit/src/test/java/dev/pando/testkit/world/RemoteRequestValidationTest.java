@@ -94,7 +94,7 @@ final class RemoteRequestValidationTest {
 
         Asker asker = sendAsOutsider(cluster, new Packet.OpenSession(1, SESSION, follower, 0, true));
 
-        assertInvalid(firstResponse(cluster, asker), "of its own");
+        assertInvalid(firstResponse(cluster, asker), "only for itself");
     }
 
     @Test

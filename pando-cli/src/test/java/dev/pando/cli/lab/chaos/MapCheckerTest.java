@@ -195,6 +195,6 @@ final class MapCheckerTest {
     private void assertViolation(String part) {
         assertThat(MapChecker.of(calls).violations())
                 .hasSize(1)
-                .allSatisfy(output -> assertThat(output).contains(part).contains("fits nowhere"));
+                .allSatisfy(output -> assertThat(output).contains(part).contains("cannot be linearized"));
     }
 }
