@@ -78,8 +78,8 @@
 
     <!-- JUnit tags that this build skips. The profile "full" skips none. -->
     <pando.excludedTags>slow</pando.excludedTags>
-    <!-- Quick tests end before the optimizing JIT compiler pays off. The profile "full" runs tests with it. -->
-    <pando.testJit>-XX:TieredStopAtLevel=1</pando.testJit>
+    <!-- Quick tests end before the optimizing JIT compiler and G1 pay off. The profile "full" uses the JVM defaults. -->
+    <pando.testJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</pando.testJvm>
     <!-- Many tests wait for timers or sockets, so two JVMs share each module's test classes. -->
     <pando.testForks>2</pando.testForks>
     <!-- The javac warnings that the profile "lint" turns into errors. A module may exclude more. -->
@@ -286,7 +286,7 @@
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${pando.testForks}</forkCount>
             <excludedGroups>${pando.excludedTags}</excludedGroups>
-            <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true ${pando.testJit}</argLine>
+            <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true ${pando.testJvm}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -377,7 +377,7 @@
       </modules>
       <properties>
         <pando.excludedTags/>
-        <pando.testJit/>
+        <pando.testJvm/>
         <!-- The slow tests use all cores themselves. -->
         <pando.testForks>1</pando.testForks>
       </properties>

@@ -66,7 +66,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- As everywhere, but what is allocated does not depend on what is compiled by then: GuardTest counts it. -->
-          <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true ${pando.testJit} -XX:-DoEscapeAnalysis</argLine>
+          <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true ${pando.testJvm} -XX:-DoEscapeAnalysis</argLine>
           <systemPropertyVariables>
             <!-- Members crash and are cut off thousands of times, each of which they say. -->
             <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>

@@ -112,6 +112,7 @@ final class DamagedLogTest {
 
     /** The first one has the header of its only segment made anew, since the frames are there; the second gets all of it from a leader. */
     @Test
+    @Tag("slow")
     void aSegmentWithoutItsHeaderAndOneThatIsMissingAreThereAgain() throws IOException {
         Path first = newestSegment(0);
         byte[] bytes = Files.readAllBytes(first);

@@ -2,6 +2,7 @@ package dev.pando.core.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,6 +14,7 @@ class NetTest {
     private static final int TICKS = 180;
 
     @Test
+    @Tag("slow")
     void everySeedIsSafeAndServesAgainOnceHealed() {
         long firstSeed = Long.getLong("pando.firstSeed", 1);
         int seeds = Integer.getInteger("pando.seeds", 200);

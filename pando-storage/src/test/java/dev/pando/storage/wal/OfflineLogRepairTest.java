@@ -26,6 +26,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A log in which something has rotted is put together again from what other members have. */
@@ -348,6 +349,7 @@ public class OfflineLogRepairTest {
     }
 
     @Test
+    @Tag("slow")
     void two_members_that_have_lost_different_records_help_each_other() throws IOException {
         Damage.Stored stored = Damage.log(true);
         List<LogEntry> entries = stored.entries();

@@ -28,6 +28,7 @@ final class DurabilityTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void nothingAcknowledgedIsLostWhenMachinesCrash(long seed) {
         SimulatedCluster cluster = SimulatedCluster.of(3, seed);
         Map<String, Appended> acknowledged = new TreeMap<>();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ final class EveryRecordRotsTest {
     /** Nobody can lead before one of the two is whole again. */
     @ParameterizedTest
     @CsvSource({"0, 1", "0, 2", "1, 2"})
+    @Tag("slow")
     void onTwoMembersAtOnce(int one, int other) throws IOException {
         for (int ofOne = 0; ofOne < RECORDS; ofOne++) {
             for (int ofOther = 0; ofOther < RECORDS; ofOther++) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Operators read what members say: it must be worth it. */
@@ -44,6 +45,7 @@ final class MemberLinesTest {
 
     /** The leader says that it is silent, once; it and the other one that they can't connect, after 0, 1, 3, 7, 15, 31 and 63 minutes. */
     @Test
+    @Tag("slow")
     void aMemberThatIsGoneForTwoHoursIsMentionedEverMoreSeldom() {
         Machine gone = cluster.othersThan(cluster.leader()).get(0);
         lines.take();

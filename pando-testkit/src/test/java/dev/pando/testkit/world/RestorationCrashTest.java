@@ -20,9 +20,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new cluster is made of a backup, with a crash at every step of it: all of it is there, or nobody takes it for a member. */
+@Tag("slow")
 final class RestorationCrashTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
     private final Machine machine = cluster.machine();

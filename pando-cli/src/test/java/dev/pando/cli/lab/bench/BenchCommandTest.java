@@ -147,6 +147,7 @@ final class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void snapshotsAreTakenMeanwhileAndRestored() throws Exception {
         JsonNode run = run("bench snapshots --members 2 --entries 2000 --rounds 1 --rate 200");
         assertSound(run.path("without"));

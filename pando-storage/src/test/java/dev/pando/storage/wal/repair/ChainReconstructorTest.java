@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Segments whose header is damaged, or that are cut off or missing, are put together again like any other damage. */
@@ -478,6 +479,7 @@ class ChainReconstructorTest {
     }
 
     @Test
+    @Tag("slow")
     void a_crash_in_the_middle_leaves_what_can_be_repaired() throws IOException {
         Damage.Stored stored = Damage.log(true);
         int crashes = 0;
