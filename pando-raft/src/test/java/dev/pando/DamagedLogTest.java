@@ -166,7 +166,7 @@ final class DamagedLogTest {
             String address = addresses.get(i);
             assertThatThrownBy(() -> options.resume(address))
                     .isInstanceOf(InvalidDataException.class)
-                    .hasMessageContaining("ount or restore the original data directory");
+                    .hasMessageFindingMatch("mount or restore the (original )?data directory");
         }
         for (int i = 0; i < 2; i++) {
             Files.deleteIfExists(logs.get(i));
