@@ -37,7 +37,7 @@ final class TransferMutants {
                             """, """
                             void tick() {
                                 becomeReady();
-                                if (admission != null && !isHandingOver()) {
+                                if (admission != null && !isTransferring()) {
                                     waiting.clear();
                                 }
                             """)),
