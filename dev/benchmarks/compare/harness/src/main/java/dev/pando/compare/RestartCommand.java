@@ -38,9 +38,10 @@ final class RestartCommand implements Callable<Integer> {
 
     @Option(
             names = "--load",
-            description = "With --while-down: this share of the highest rate, as another group has borne it right before, is due"
-                    + " for 5 s before it starts, while it catches up, and for 5 s afterwards: p99_before_us, p99_us and"
-                    + " p99_after_us. Default: none.")
+            description =
+                    "With --while-down: this share of the highest rate, as another group has borne it right before, is due"
+                            + " for 5 s before it starts, while it catches up, and for 5 s afterwards: p99_before_us, p99_us and"
+                            + " p99_after_us. Default: none.")
     private double share;
 
     @Option(
@@ -59,7 +60,8 @@ final class RestartCommand implements Callable<Integer> {
             int rate = share > 0 ? (int) (share * highestRate(round == 1)) : 0;
             long due = LoadGenerator.dueIn(rate, SECONDS);
             if (due > entries) {
-                throw new IllegalArgumentException("--entries must be " + due + " or more: so many are due before it starts");
+                throw new IllegalArgumentException(
+                        "--entries must be " + due + " or more: so many are due before it starts");
             }
             Scratch scratch = Scratch.create();
             measure(scratch, round, rate);
@@ -91,10 +93,12 @@ final class RestartCommand implements Callable<Integer> {
             int follower = group.aFollower();
             group.stop(follower);
             if (whileDown) {
-                load.append(entries - LoadGenerator.dueIn(rate, SECONDS), inFlight); // the last of them come at the rate
+                load.append(
+                        entries - LoadGenerator.dueIn(rate, SECONDS), inFlight); // the last of them come at the rate
             }
-            ObjectNode result =
-                    options.header(whileDown ? "catchup" : "restart").put("entries", entries).put("first_round", round == 1);
+            ObjectNode result = options.header(whileDown ? "catchup" : "restart")
+                    .put("entries", entries)
+                    .put("first_round", round == 1);
             if (rate > 0) {
                 result.put("load", share).put("p99_before_us", figure(load.open(rate, SECONDS), "p99_us"));
                 catchUpUnderLoad(group, follower, load, rate, result);

@@ -15,8 +15,7 @@ record SyncedFile(Path path, FileChannel channel) implements AutoCloseable {
 
     static SyncedFile empty(Path path) {
         try {
-            return new SyncedFile(
-                    path, FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+            return new SyncedFile(path, FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
