@@ -154,14 +154,14 @@ final class MembershipMutants {
                     "s10-ids-coincide",
                     "Members draw their ids from so few bits that two get the same.",
                     RAFT.edit(
-                            "runtime/bootstrap/MemberBootstrap",
+                            "runtime/bootstrap/IdentityResolver",
                             "MemberId id = new MemberId(environment.random(), environment.random());",
                             "MemberId id = new MemberId(1, environment.random() & 1);")),
             Mutant.of(
                     "s5-wiped-member-comes-back-under-its-old-id",
                     "A member's id is made from its address, and survives the loss of its disk.",
                     RAFT.edit(
-                            "runtime/bootstrap/MemberBootstrap",
+                            "runtime/bootstrap/IdentityResolver",
                             "MemberId id = new MemberId(environment.random(), environment.random());",
                             "MemberId id = new MemberId(1, advertised.hashCode());")),
             Mutant.of(
@@ -196,16 +196,16 @@ final class MembershipMutants {
                     "s28-joiner-gives-up-when-an-entry-names-it",
                     "A joiner asks no more once it has an entry that names it, though that may be replaced.",
                     RAFT.edit(
-                            "runtime/node/RaftNode",
-                            "parts.identity().established(configuration().contains(self()));",
+                            "runtime/node/CommitPipeline",
+                            "identity.established(node.configuration().contains(node.self()));",
                             """
-                            parts.identity().established(configuration().contains(self()));
-                            if (configuration().contains(self())) {
-                                lifecycle.close();
+                            identity.established(node.configuration().contains(node.self()));
+                            if (node.configuration().contains(node.self())) {
+                                components.lifecycle.close();
                             }
                             """),
                     RAFT.edit(
-                            "runtime/bootstrap/MemberBootstrap",
+                            "runtime/bootstrap/IdentityResolver",
                             """
                             return identity.state() == Identity.State.JOINING
                                     || (identity.state() == Identity.State.ESTABLISHED
@@ -217,7 +217,7 @@ final class MembershipMutants {
                     "s28-replica-takes-itself-for-let-in",
                     "A read replica that was let in by an entry that was replaced does not ask again.",
                     RAFT.edit(
-                            "runtime/bootstrap/MemberBootstrap",
+                            "runtime/bootstrap/IdentityResolver",
                             "c.configuration().isReplica(identity.member()) && c.index() <= log.commitIndex()",
                             "c.configuration().isReplica(identity.member())")),
             Mutant.of(
@@ -350,6 +350,6 @@ final class MembershipMutants {
                     "A client that stays connected to one member knows no other when that leaves.",
                     RAFT.edit(
                             "runtime/node/StateChangeNotifier",
-                            "node.packetRouter().rosterChanged(node.statusPublisher().statusReply(UNASKED));",
+                            "components.packetRouter.rosterChanged(components.statusPublisher.statusReply(UNASKED));",
                             "")));
 }

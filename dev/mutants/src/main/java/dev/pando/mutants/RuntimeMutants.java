@@ -14,10 +14,10 @@ final class RuntimeMutants {
                     "Messages that have to wait for the disk are sent at once.",
                     RAFT.edit(
                             "runtime/node/RaftNode",
-                            "writer.submit(ready.persist(), ready.messagesAfterPersist());",
+                            "components.writer.submit(ready.persist(), ready.messagesAfterPersist());",
                             """
                             ready.messagesAfterPersist().forEach(this::send);
-                            writer.submit(ready.persist(), List.of());
+                            components.writer.submit(ready.persist(), List.of());
                             """)),
             Mutant.of(
                             "s12-lost-vote-is-given-again",
@@ -38,10 +38,10 @@ final class RuntimeMutants {
                     "s16-runtime-reports-before-the-write",
                     "The rules are told that something is durable when it is asked for.",
                     RAFT.edit("runtime/log/AsyncLogWriter", """
-                            witness.accept(persists);
+                            onWritten.accept(persists);
                             node.executeHere(() -> written(batch, persists));
                             """, """
-                            witness.accept(persists);
+                            onWritten.accept(persists);
                             """),
                     RAFT.edit("runtime/log/AsyncLogWriter", "return () -> write(batch, persists);", """
                             node.execute(() -> written(batch, persists));
@@ -52,8 +52,8 @@ final class RuntimeMutants {
                     "A member applies, and acknowledges, what is durable on itself alone.",
                     RAFT.edit(
                             "runtime/node/RaftNode",
-                            "applier.advance(ready.commitIndex(), ready.committed());",
-                            "applier.advance(core.lastIndex(), ready.committed());")),
+                            "components.applier.advance(ready.commitIndex(), ready.committed());",
+                            "components.applier.advance(core.lastIndex(), ready.committed());")),
             Mutant.of(
                     "s16-applies-what-the-disk-still-has",
                     "Entries are applied from disk where they are about to be replaced.",

@@ -130,7 +130,10 @@ final class SnapshotMutants {
             Mutant.of(
                     "p13-snapshot-that-waits-is-dropped",
                     "A newer snapshot is fetched over one that is about to take the place of the log.",
-                    RAFT.edit("runtime/node/RaftNode", "if (!installer.isUnderWay()) {", "if (!isStopped()) {")),
+                    RAFT.edit(
+                            "runtime/node/RaftNode",
+                            "if (!components.installer.isUnderWay()) {",
+                            "if (!isStopped()) {")),
             Mutant.of(
                     "p15-full-disk-ends-a-fetch-for-good",
                     "A snapshot is taken for whole although there was no room for its last pieces.",

@@ -21,8 +21,8 @@ final class Chromium implements AutoCloseable {
     private static final double LIMIT_MS = 30_000;
 
     /** What it would otherwise do on the network by itself. */
-    private static final List<String> QUIET =
-            List.of("--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-quic");
+    private static final List<String> QUIET = List.of(
+            "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-quic");
 
     private final Playwright playwright;
     private final Browser browser;

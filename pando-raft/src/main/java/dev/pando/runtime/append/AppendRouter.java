@@ -396,14 +396,14 @@ public final class AppendRouter {
             return;
         }
         for (byte[] payload : fresh) {
-            if (payload.length > node.maxEntryBytes()) {
+            if (payload.length > node.config().maxEntryBytes()) {
                 back.accept(refusal(
                         append,
                         new Packet.Refusal(
                                 Packet.Refusal.Code.INVALID,
                                 null,
                                 "A payload has " + payload.length + " bytes; this cluster's limit is "
-                                        + node.maxEntryBytes() + "."),
+                                        + node.config().maxEntryBytes() + "."),
                         next));
                 return;
             }

@@ -10,7 +10,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.NodeConfig;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
@@ -61,7 +61,7 @@ public final class BackupRestorer {
         }
         Identity identity = new Identity(member, cluster, Identity.State.RESTORING, advertised, Admission.NONE);
         directory.save(identity);
-        LogStore store = directory.openGroup(NodeResources.GROUP);
+        LogStore store = directory.openGroup(NodeConfig.GROUP);
         HardState term = new HardState(summary.lastTerm() + 1, member);
         store.write(List.of(new Ready.Persist(term, 0, List.of(), 0)));
         try (BackupReader reader = BackupReader.open(source)) {
@@ -94,7 +94,7 @@ public final class BackupRestorer {
         Configuration alone = Configuration.of(new Server(identity.member(), identity.advertised()))
                 .atLevel(summary.level());
         return LogEntry.encode(
-                NodeResources.GROUP,
+                NodeConfig.GROUP,
                 summary.lastIndex() + 1,
                 term.term(),
                 summary.lastTimeMs(),

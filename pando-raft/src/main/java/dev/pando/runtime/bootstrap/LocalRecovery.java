@@ -14,7 +14,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
-import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.NodeConfig;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.LogOptions;
@@ -87,7 +87,7 @@ public final class LocalRecovery implements Recovery {
             throw new InvalidDataException("Member " + identity.member() + " in " + directory.path() + why
                     + " Recover from the data of another member.");
         }
-        LogStore store = directory.openGroup(NodeResources.GROUP);
+        LogStore store = directory.openGroup(NodeConfig.GROUP);
         LocalRecovery recovery = new LocalRecovery(random, directory, identity, store);
         recovery.readAll();
         return recovery;
@@ -156,7 +156,7 @@ public final class LocalRecovery implements Recovery {
         Configuration alone = Configuration.of(new Server(identity.member(), identity.advertised()))
                 .atLevel(level);
         LogEntry entry = LogEntry.encode(
-                NodeResources.GROUP,
+                NodeConfig.GROUP,
                 store.lastIndex() + 1,
                 after.term(),
                 log.lastTimeMs(),

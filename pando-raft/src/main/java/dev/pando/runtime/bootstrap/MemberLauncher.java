@@ -40,19 +40,19 @@ public final class MemberLauncher {
             throw new JoinException("Joining a cluster requires the address of at least one member.");
         }
         try {
-            return up(intent, options, listen, startup -> startup.up(intent, listen, via));
+            return up(intent, options, listen, startup -> startup.start(intent, listen, via));
         } catch (InvalidDataException e) {
             if (!MemberBootstrap.isRepairable(e)) {
                 throw e;
             }
             repairLog(options, listen, via, e);
-            return up(intent, options, listen, startup -> startup.up(intent, listen, via));
+            return up(intent, options, listen, startup -> startup.start(intent, listen, via));
         }
     }
 
     /** Starts the first member of a new cluster from a backup. */
     public static Member restored(RaftOptions options, String listen, BackupReader.Source backup) {
-        return up(MemberBootstrap.Intent.START, options, listen, startup -> startup.restored(listen, backup));
+        return up(MemberBootstrap.Intent.START, options, listen, startup -> startup.restore(listen, backup));
     }
 
     /** Repairs the member's log from the other members' copies, and waits until the repair is complete. */

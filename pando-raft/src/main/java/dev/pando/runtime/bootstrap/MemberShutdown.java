@@ -1,17 +1,12 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.ClosedException;
 import dev.pando.RaftException;
 import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.env.Environment;
-import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
-import dev.pando.runtime.local.LocalLog;
-import dev.pando.runtime.local.LocalSync;
-import dev.pando.runtime.log.EntryDispatcher;
-import dev.pando.runtime.statemachine.StateMachineRunner;
-import dev.pando.storage.LogStore;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.node.NodeComponents;
+import dev.pando.runtime.node.RaftNode;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.transport.Transport;
 import java.io.IOException;
@@ -20,68 +15,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /** Releases a stopped member's resources. The data directory is closed last, after all queued disk operations. */
-final class MemberShutdown implements NodeResources.Ending {
-    private final Environment environment;
-    private final MemberLoops loops;
-    private final Transport.Listening listening;
-    private final DataDirectory directory;
-    private final LogStore store;
-    private final EntryDispatcher dispatcher;
-    private final MemberLogger logger;
-    private final CompletableFuture<Void> closed;
-    private @Nullable LocalLog log;
-    private @Nullable LocalSync sync;
-    private @Nullable StateMachineRunner machines;
-    private CompletableFuture<Void> voting = new CompletableFuture<>();
-
-    MemberShutdown(
-            Environment environment,
-            MemberLoops loops,
-            Transport.Listening listening,
-            DataDirectory directory,
-            LogStore store,
-            EntryDispatcher dispatcher,
-            MemberLogger logger,
-            CompletableFuture<Void> closed) {
-        this.environment = environment;
-        this.loops = loops;
-        this.listening = listening;
-        this.directory = directory;
-        this.store = store;
-        this.dispatcher = dispatcher;
-        this.logger = logger;
-        this.closed = closed;
-    }
-
-    void attach(
-            LocalLog localLog,
-            LocalSync localSync,
-            @Nullable StateMachineRunner runner,
-            CompletableFuture<Void> becameVoter) {
-        log = localLog;
-        sync = localSync;
-        machines = runner;
-        voting = becameVoter;
-    }
+record MemberShutdown(
+        NodeResources resources,
+        NodeComponents components,
+        LocalMember member,
+        Transport.Listening listening,
+        DataDirectory directory,
+        CompletableFuture<Void> closed)
+        implements RaftNode.StopListener {
 
     @Override
     public void stopped(RaftException reason, @Nullable Throwable cause) {
-        if (log != null && sync != null) {
-            log.close(reason);
-            sync.close(reason);
+        member.nodeStopped(reason);
+        if (components.machines != null) {
+            components.machines.close(reason);
         }
-        if (machines != null) {
-            machines.close(reason);
-        }
-        voting.completeExceptionally(reason);
+        resources.voting().completeExceptionally(reason);
         listening.close();
-        dispatcher.end(cause == null ? new ClosedException("The member is closed.") : cause);
-        environment.close();
+        components.dispatcher.end(cause);
+        resources.environment().close();
+        MemberLoops loops = resources.loops();
         // Pass through each loop that uses the disk, so that its queued work finishes before the data is closed.
         loops.machines.execute(
                 () -> loops.snapshots.execute(() -> loops.reader.execute(() -> loops.writer.execute(() -> {
                     closeData();
-                    loops.delivery.execute(() -> {
+                    loops.callbacks.execute(() -> {
                         loops.close();
                         if (cause == null) {
                             closed.complete(null);
@@ -94,11 +52,11 @@ final class MemberShutdown implements NodeResources.Ending {
 
     private void closeData() {
         try {
-            store.close();
+            resources.store().close();
         } catch (IOException e) {
-            logger.say(Level.WARN, e, "The log in {} could not be closed cleanly.", directory.path());
+            resources.log().say(Level.WARN, e, "The log in {} could not be closed cleanly.", directory.path());
         } finally {
-            DataDirectories.close(directory, logger);
+            DataDirectories.close(directory, resources.log());
         }
     }
 }

@@ -1,8 +1,9 @@
 package dev.pando.runtime.context;
 
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.EventLoop;
+import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.env.MemberLogger;
+import dev.pando.runtime.env.MemberLoops;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
@@ -12,30 +13,29 @@ import org.slf4j.event.Level;
 
 /**
  * Keeps the member's identity on disk, saving it on the writer's loop whenever it changes. Called on the node's loop,
- * except for {@link #cluster}, which any thread may call.
+ * except for the accessors, which any thread may call.
  */
 public final class IdentityStore {
-    private final EventLoop node;
-    private final EventLoop writer;
+    private final MemberLoops loops;
     private final DataDirectory directory;
     private final MemberLogger log;
-    private final Consumer<IOException> onFailure;
 
     private volatile Identity identity;
 
-    public IdentityStore(
-            EventLoop node,
-            EventLoop writer,
-            DataDirectory directory,
-            Identity identity,
-            MemberLogger log,
-            Consumer<IOException> onFailure) {
-        this.node = node;
-        this.writer = writer;
+    public IdentityStore(MemberLoops loops, DataDirectory directory, Identity identity, MemberLogger log) {
+        this.loops = loops;
         this.directory = directory;
         this.identity = identity;
         this.log = log;
-        this.onFailure = onFailure;
+    }
+
+    public MemberId member() {
+        return identity.member();
+    }
+
+    /** The address at which other members reach this one. */
+    public String advertised() {
+        return identity.advertised();
     }
 
     public ClusterId cluster() {
@@ -86,21 +86,22 @@ public final class IdentityStore {
                 full -> log.say(
                         Level.ERROR,
                         null,
-                        "Never resume the member in {}: it has lost entries that it acknowledged, and the disk was too full to record that. {}",
+                        "Never resume the member in {}: it has lost entries that it acknowledged, and the disk was too"
+                                + " full to record that. {}",
                         directory.path(),
                         full.getMessage()));
     }
 
     private void save(Identity changed, Runnable then, Consumer<IOException> onDiskFull) {
         identity = changed;
-        writer.execute(() -> {
+        loops.writer.execute(() -> {
             try {
                 directory.save(changed);
-                node.execute(then);
+                loops.node.execute(then);
             } catch (StorageFullException e) {
-                node.execute(() -> onDiskFull.accept(e));
+                loops.node.execute(() -> onDiskFull.accept(e));
             } catch (IOException e) {
-                node.execute(() -> onFailure.accept(e));
+                loops.node.execute(() -> loops.diskFailed(e));
             }
         });
     }

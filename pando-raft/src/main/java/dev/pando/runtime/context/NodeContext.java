@@ -30,6 +30,8 @@ public interface NodeContext {
 
     // Settings. Any thread.
 
+    NodeConfig config();
+
     MemberId self();
 
     ClusterId cluster();
@@ -39,22 +41,9 @@ public interface NodeContext {
     /** The address at which other members reach this one. */
     String advertised();
 
-    /** How strongly this member is preferred as leader, from 0 to 100. */
-    int priority();
-
-    int maxEntryBytes();
-
-    int tickMs();
-
-    int electionTicks();
-
-    int electionTimeoutMs();
-
-    long electionTimeoutNanos();
-
     // State
 
-    /** The Raft core, for reading only: events go through {@link #ask} and {@link #propose}. */
+    /** The Raft core, for reading only: events go through {@link #step}, {@link #ask} and {@link #propose}. */
     RaftCore core();
 
     /** The configuration in effect, which may be uncommitted. */
@@ -80,6 +69,9 @@ public interface NodeContext {
     boolean isStopped();
 
     // Requests to the Raft core
+
+    /** Passes an event to the Raft core. All events go through this method. */
+    void step(Event event);
 
     long nextRequestId();
 

@@ -6,6 +6,7 @@ import dev.pando.internal.EventLoop;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.transport.Transport;
+import java.util.function.Consumer;
 
 /** Everything outside a member: threads, disk, network and randomness. The simulator derives all of it from a seed. */
 public interface Environment extends AutoCloseable {
@@ -16,7 +17,7 @@ public interface Environment extends AutoCloseable {
      * @param name used in thread names and messages
      * @param onFailure receives any exception that a task throws; the loop continues
      */
-    EventLoop loop(String name, java.util.function.Consumer<Throwable> onFailure);
+    EventLoop loop(String name, Consumer<Throwable> onFailure);
 
     Disk disk();
 
@@ -38,7 +39,7 @@ public interface Environment extends AutoCloseable {
     }
 
     /** The observer of the member's Raft core. */
-    default CoreObserver witness() {
+    default CoreObserver observer() {
         return CoreObserver.NONE;
     }
 

@@ -30,11 +30,11 @@ public final class MemberLogger implements Notices {
         this.group = group;
     }
 
-    public void isOf(MemberId id) {
+    public void setMember(MemberId id) {
         member = id.brief();
     }
 
-    public void isIn(long newTerm) {
+    public void setTerm(long newTerm) {
         term = Long.toString(newTerm);
     }
 

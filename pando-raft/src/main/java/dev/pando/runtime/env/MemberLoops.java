@@ -13,37 +13,37 @@ public final class MemberLoops {
     public final EventLoop node;
     public final EventLoop writer;
     public final EventLoop reader;
-    public final EventLoop delivery;
-    public final EventLoop filler;
+    public final EventLoop callbacks;
+    public final EventLoop preallocator;
     public final EventLoop snapshots;
     public final EventLoop machines;
     private volatile @Nullable Owner owner;
 
-    private record Owner(Consumer<Throwable> fail, BiConsumer<IOException, Runnable> unreadable, MemberLogger log) {}
+    private record Owner(Consumer<Throwable> fail, BiConsumer<IOException, Runnable> readFailed, MemberLogger log) {}
 
     /** @param withMachines whether the member runs state machines, which then get their own loop */
     public MemberLoops(Environment environment, String name, boolean withMachines) {
-        this.node = environment.loop(name + "-node", this::broke);
-        this.writer = environment.loop(name + "-writer", this::broke);
-        this.reader = environment.loop(name + "-reader", this::broke);
-        this.delivery = environment.loop(name + "-delivery", this::userCodeBroke);
-        this.filler = environment.loop(name + "-filler", this::broke);
-        this.snapshots = environment.loop(name + "-snapshots", this::broke);
-        this.machines = withMachines ? environment.loop(name + "-machines", this::broke) : snapshots;
+        this.node = environment.loop(name + "-node", this::failMember);
+        this.writer = environment.loop(name + "-writer", this::failMember);
+        this.reader = environment.loop(name + "-reader", this::failMember);
+        this.callbacks = environment.loop(name + "-delivery", this::callbackFailed);
+        this.preallocator = environment.loop(name + "-filler", this::failMember);
+        this.snapshots = environment.loop(name + "-snapshots", this::failMember);
+        this.machines = withMachines ? environment.loop(name + "-machines", this::failMember) : snapshots;
     }
 
     /**
      * Connects the loops to their node. Failures before this call are ignored.
      *
      * @param fail stops the member; called on the node's loop
-     * @param unreadable receives a failed read and its retry
+     * @param readFailed receives a failed read and its retry
      */
-    public void attach(Consumer<Throwable> fail, BiConsumer<IOException, Runnable> unreadable, MemberLogger log) {
-        owner = new Owner(fail, unreadable, log);
+    public void attach(Consumer<Throwable> fail, BiConsumer<IOException, Runnable> readFailed, MemberLogger log) {
+        owner = new Owner(fail, readFailed, log);
     }
 
     /** Stops the member because an internal task failed, such as on a broken invariant. */
-    private void broke(Throwable failure) {
+    private void failMember(Throwable failure) {
         Owner broken = owner;
         if (broken != null) {
             node.execute(() -> broken.fail().accept(failure));
@@ -51,7 +51,7 @@ public final class MemberLoops {
     }
 
     /** Logs an exception from an application callback. The member is not affected. */
-    public void userCodeBroke(Throwable failure) {
+    public void callbackFailed(Throwable failure) {
         Owner caller = owner;
         if (caller != null) {
             caller.log().say(Level.WARN, failure, "An application callback threw an exception.");
@@ -59,14 +59,14 @@ public final class MemberLoops {
     }
 
     public void diskFailed(IOException failure) {
-        broke(storageFailed(failure));
+        failMember(storageFailed(failure));
     }
 
     /** Reports a failed read of stored data: see {@code CorruptionListener#found}. */
-    public void unreadable(IOException failure, Runnable again) {
+    public void readFailed(IOException failure, Runnable retry) {
         Owner reader = owner;
         if (reader != null) {
-            reader.unreadable().accept(failure, again);
+            reader.readFailed().accept(failure, retry);
         }
     }
 
@@ -82,9 +82,9 @@ public final class MemberLoops {
         node.close();
         reader.close();
         writer.close();
-        filler.close();
+        preallocator.close();
         snapshots.close();
         machines.close();
-        delivery.close();
+        callbacks.close();
     }
 }

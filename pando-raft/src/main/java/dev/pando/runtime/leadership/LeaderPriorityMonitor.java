@@ -36,7 +36,7 @@ public final class LeaderPriorityMonitor {
             return;
         }
         ticks++;
-        if (ticks < MIN_LEADER_ELECTION_TIMEOUTS * node.electionTicks()) {
+        if (ticks < MIN_LEADER_ELECTION_TIMEOUTS * node.config().electionTicks()) {
             return;
         }
         MemberId preferred = preferred();
@@ -58,7 +58,7 @@ public final class LeaderPriorityMonitor {
      * if there is none.
      */
     private @Nullable MemberId preferred() {
-        int highest = node.priority();
+        int highest = node.config().options().priority();
         FollowerStatus best = null;
         for (FollowerStatus follower : node.core().followers()) {
             int priority = isReady(follower) ? peers.priority(follower.member()) : 0;
@@ -74,7 +74,7 @@ public final class LeaderPriorityMonitor {
     private boolean isReady(FollowerStatus follower) {
         return node.configuration().isLastingVoter(follower.member())
                 && follower.state() == FollowerStatus.State.PIPELINE
-                && follower.silentTicks() < node.electionTicks() / 2
+                && follower.silentTicks() < node.config().electionTicks() / 2
                 && follower.matchIndex() >= node.commitIndex();
     }
 }

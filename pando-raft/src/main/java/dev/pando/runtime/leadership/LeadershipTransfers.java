@@ -43,7 +43,8 @@ public final class LeadershipTransfers {
         long forwardedAs;
 
         /** The target that the local Raft core chose; null until it has chosen, and for a forwarded request. */
-        @Nullable MemberId target;
+        @Nullable
+        MemberId target;
 
         /** The former leader's response, held until this member observes the same outcome. */
         Packet.@Nullable Transferred leaderReply;
@@ -109,7 +110,7 @@ public final class LeadershipTransfers {
     }
 
     private Pending add(Packet.Transfer request, Consumer<Packet> reply, MemberId from, int electionTimeouts) {
-        long untilTick = now + (long) electionTimeouts * node.electionTicks();
+        long untilTick = now + (long) electionTimeouts * node.config().electionTicks();
         Pending added = new Pending(request, reply, from, node.term(), untilTick);
         pending.add(added);
         return added;
@@ -197,7 +198,8 @@ public final class LeadershipTransfers {
         return refused(
                 request,
                 Packet.Refusal.Code.INVALID,
-                "Member " + target.brief() + " did not take over within " + node.electionTimeoutMs() + " ms; member "
+                "Member " + target.brief() + " did not take over within "
+                        + node.config().electionTimeoutMs() + " ms; member "
                         + node.self().brief() + " is still the leader.");
     }
 

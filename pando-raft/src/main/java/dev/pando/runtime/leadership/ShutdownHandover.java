@@ -29,7 +29,7 @@ public final class ShutdownHandover {
         this.ownSession = ownSession;
         this.leaderRequests = leaderRequests;
         this.peers = peers;
-        this.ticksLeft = node.electionTicks();
+        this.ticksLeft = node.config().electionTicks();
     }
 
     /** Stops the node, either immediately or after the transfer. */

@@ -58,7 +58,7 @@ public final class StalledLeaderMonitor {
             lastIndexThen = node.core().lastIndex();
             isLogged = false;
         }
-        long timeout = node.electionTimeoutNanos();
+        long timeout = node.config().electionTimeoutNanos();
         isNeeded = node.leads()
                 && commitIndex < node.core().lastIndex()
                 && Math.min(nanos, now - committedNanos) > timeout; // the followers had enough time to commit

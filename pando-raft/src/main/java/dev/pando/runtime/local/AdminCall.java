@@ -4,7 +4,8 @@ import dev.pando.RaftException;
 import dev.pando.admin.AdminOperation;
 import dev.pando.admin.AdminRetryState;
 import dev.pando.internal.EventLoop;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * permanently or times out. Runs on the node's event loop; its future completes on the callback loop.
  */
 final class AdminCall {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final LeaderRequests requests;
     private final EventLoop callbacks;
     private final AdminRetryState retryState;
     private final long timeoutNanos;
@@ -24,8 +26,10 @@ final class AdminCall {
     /** Whether a request is being submitted. A rejection that arrives during submission means that nothing was sent. */
     private boolean isSubmitting;
 
-    AdminCall(RaftNode node, EventLoop callbacks, AdminOperation operation, long timeoutMs) {
+    AdminCall(
+            NodeContext node, LeaderRequests requests, EventLoop callbacks, AdminOperation operation, long timeoutMs) {
         this.node = node;
+        this.requests = requests;
         this.callbacks = callbacks;
         this.retryState = new AdminRetryState(operation);
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
@@ -48,7 +52,7 @@ final class AdminCall {
     private void ask() {
         if (!future.isDone() && !node.isStopped()) {
             isSubmitting = true;
-            node.requests().handle(retryState.request(node.nextRequestId()), this::answered);
+            requests.handle(retryState.request(node.nextRequestId()), this::answered);
             isSubmitting = false;
         }
     }
@@ -67,7 +71,7 @@ final class AdminCall {
         if (failure != null) {
             fail(failure);
         } else {
-            node.loop().schedule(node.electionTimeoutNanos() / 20, this::ask);
+            node.loop().schedule(node.config().electionTimeoutNanos() / 20, this::ask);
         }
     }
 

@@ -21,9 +21,10 @@ import dev.pando.runtime.append.PendingBytesLimiter;
 import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.append.PendingPayload;
 import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.log.EntryPublisher;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.node.NodeComponents;
 import dev.pando.storage.LogStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,8 @@ public final class LocalLog implements Log {
     /** The approximate memory overhead of a pending append, in addition to its payload. */
     private static final int OVERHEAD_BYTES = 200;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeComponents components;
     private final EntryDispatcher dispatcher;
     private final LogStore store;
     private final int maxEntryBytes;
@@ -58,29 +60,24 @@ public final class LocalLog implements Log {
     /** The reason for closing. Written under the lock, before any call is rejected because of it. */
     private volatile @Nullable RaftException closed;
 
-    public LocalLog(
-            RaftNode node,
-            EntryDispatcher dispatcher,
-            LogStore store,
-            int maxEntryBytes,
-            long maxPendingBytes,
-            long appendTimeoutMs) {
+    LocalLog(NodeContext node, NodeComponents components, LogStore store) {
         this.node = node;
-        this.dispatcher = dispatcher;
+        this.components = components;
+        this.dispatcher = components.dispatcher;
         this.store = store;
-        this.maxEntryBytes = maxEntryBytes;
-        this.limiter = new PendingBytesLimiter(maxPendingBytes);
-        this.appendTimeoutMs = appendTimeoutMs;
+        this.maxEntryBytes = node.config().maxEntryBytes();
+        this.limiter = new PendingBytesLimiter(node.config().options().maxPendingBytes());
+        this.appendTimeoutMs = node.config().appendTimeoutMs();
     }
 
     @Override
     public long head() {
-        return node.statusPublisher().lastIndex();
+        return components.statusPublisher.lastIndex();
     }
 
     @Override
     public long committed() {
-        return node.statusPublisher().commitIndex();
+        return components.statusPublisher.commitIndex();
     }
 
     @Override
@@ -174,7 +171,7 @@ public final class LocalLog implements Log {
     }
 
     private void checkNoStateMachines() {
-        if (node.machines() != null) {
+        if (components.machines != null) {
             throw new IllegalStateException(
                     "The log can't be appended to or compacted directly, because state machines are"
                             + " registered. Submit commands to the state machines instead.");
@@ -210,7 +207,7 @@ public final class LocalLog implements Log {
     /** Adds the append to the next batch. Its capacity must already be reserved. */
     private void enqueue(PendingAppend<?> append) {
         append.holds(held(append.payload().length));
-        if (!node.memberSession().gathering().add(append)) {
+        if (!components.memberSession.gathering().add(append)) {
             RaftException reason = Objects.requireNonNull(closed);
             append.fail(new ClosedException(reason.getMessage() + " The payload was not appended.", reason));
         }
@@ -248,14 +245,14 @@ public final class LocalLog implements Log {
     }
 
     /** Closes the log: all later appends fail. */
-    public void close(RaftException reason) {
+    void close(RaftException reason) {
         List<CompletableFuture<Void>> compacting;
         synchronized (lock) {
             closed = reason;
             compacting = List.copyOf(compactions);
         }
         limiter.close();
-        List<PendingAppend<?>> unsent = node.memberSession().gathering().close();
+        List<PendingAppend<?>> unsent = components.memberSession.gathering().close();
         dispatcher
                 .loop()
                 .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
@@ -298,14 +295,15 @@ public final class LocalLog implements Log {
                 compactions.removeIf(compaction -> compaction == done);
             }
         });
-        node.loop().execute(() -> node.compactor().begin(until, events, done));
+        node.loop().execute(() -> components.compactor.begin(until, events, done));
         return done;
     }
 
     @Override
     public Optional<Snapshot> snapshot() {
-        return LocalSnapshot.open(store, corruption -> node.repairCoordinator()
-                .found(corruption, CorruptionListener.APPLICATION_RETRIES));
+        return LocalSnapshot.open(
+                store,
+                corruption -> components.repairCoordinator.found(corruption, CorruptionListener.APPLICATION_RETRIES));
     }
 
     @Override
@@ -324,7 +322,7 @@ public final class LocalLog implements Log {
     public Listener listen(long fromIndex, int bufferBytes) {
         if (fromIndex < 1 || bufferBytes < 1) {
             throw new IllegalArgumentException(
-                    "A listener needs a start index of at least 1 and a buffer of at least 1 byte, but" + " got index "
+                    "A listener needs a start index of at least 1 and a buffer of at least 1 byte, but got index "
                             + fromIndex + " and " + bufferBytes + " bytes.");
         }
         FeedSource source = new FeedSource();

@@ -25,7 +25,10 @@ import dev.pando.internal.EventLoop;
 import dev.pando.internal.Futures;
 import dev.pando.internal.PendingCalls;
 import dev.pando.runtime.append.PendingCommand;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.membership.MembershipLifecycle;
+import dev.pando.runtime.node.NodeComponents;
 import dev.pando.runtime.node.ProxiedAppend;
 import dev.pando.runtime.node.RaftNode;
 import dev.pando.runtime.node.SessionProxy;
@@ -46,39 +49,36 @@ public final class LocalMember implements Member {
     /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeComponents components;
     private final LocalLog log;
     private final LocalSync sync;
     private final Peer self;
-    private final boolean ephemeral;
     private final long timeoutMs;
-    private final long appendTimeoutMs;
     private final CompletableFuture<Void> closed;
     private final EventLoop callbacks;
     private final SessionProxy proxy;
     private final PendingCalls waiters = new PendingCalls();
 
-    public LocalMember(
-            RaftNode node,
-            EventLoop callbacks,
-            SessionProxy proxy,
-            LocalLog log,
-            LocalSync sync,
-            boolean ephemeral,
-            long timeoutMs,
-            long appendTimeoutMs,
-            CompletableFuture<Void> closed) {
+    /** @param closed completes when the member has released its resources */
+    public LocalMember(RaftNode node, NodeResources resources, CompletableFuture<Void> closed) {
         this.node = node;
-        this.log = log;
-        this.sync = sync;
+        this.components = node.components();
+        this.callbacks = resources.loops().callbacks;
+        this.log = new LocalLog(node, components, resources.store());
+        this.sync = new LocalSync(node, components.requests, callbacks);
+        this.proxy = new SessionProxy(
+                node, callbacks, resources.environment()::random, node.config().appendTimeoutMs());
         this.self = new Peer(node.self(), node.advertised());
-        this.ephemeral = ephemeral;
-        this.timeoutMs = timeoutMs;
-        this.appendTimeoutMs = appendTimeoutMs;
+        this.timeoutMs = node.config().joinTimeoutMs();
         this.closed = closed.copy(); // a copy, so that a caller who completes it does not affect the member
-        this.callbacks = callbacks;
-        this.proxy = proxy;
         CompletableFuture<?> unused = closed.whenComplete((ended, cause) -> waiters.stopped());
+    }
+
+    /** Fails pending and future appends and barriers. Called on the node's event loop when the node has stopped. */
+    public void nodeStopped(RaftException reason) {
+        log.close(reason);
+        sync.close(reason);
     }
 
     @Override
@@ -88,12 +88,12 @@ public final class LocalMember implements Member {
 
     @Override
     public Term term() {
-        return node.statusPublisher().term();
+        return components.statusPublisher.term();
     }
 
     @Override
     public Roster roster() {
-        return node.statusPublisher().roster();
+        return components.statusPublisher.roster();
     }
 
     @Override
@@ -108,19 +108,19 @@ public final class LocalMember implements Member {
 
     @Override
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
-        StateMachineRunner runner = node.machines();
-        if (runner == null || !node.registry().isRegistered(type)) {
+        StateMachineRunner runner = components.machines;
+        if (runner == null || !components.registry.isRegistered(type)) {
             throw new IllegalArgumentException("Member " + self + " has no state machine '" + type.name()
                     + "'. Register it with RaftOptions.machine on all members before they start.");
         }
-        return new LocalMachine<>(type, log, sync, runner, appendTimeoutMs);
+        return new LocalMachine<>(type, log, sync, runner, node.config().appendTimeoutMs());
     }
 
     @Override
     public void skip(long index) {
         Futures.await(
                 skipAsync(index),
-                2 * appendTimeoutMs,
+                2 * node.config().appendTimeoutMs(),
                 () -> new OutcomeUnknownException(
                         "The skip request timed out; the command may still be skipped. Check the status, and"
                                 + " retry if the state machines are still halted."),
@@ -151,7 +151,7 @@ public final class LocalMember implements Member {
     }
 
     private PendingCommand<String> skipping(long index) {
-        StateMachineRunner runner = node.machines();
+        StateMachineRunner runner = components.machines;
         if (runner == null) {
             throw new IllegalArgumentException("Member " + self + " has no state machines.");
         }
@@ -161,7 +161,7 @@ public final class LocalMember implements Member {
 
     @Override
     public Status status() {
-        return node.statusPublisher().status();
+        return components.statusPublisher.status();
     }
 
     @Override
@@ -169,7 +169,7 @@ public final class LocalMember implements Member {
         CompletableFuture<Status> future = new CompletableFuture<>();
         node.loop().execute(() -> {
             Packet.Status request = new Packet.Status(node.nextRequestId(), false);
-            node.requests().handle(request, answer -> {
+            components.requests.handle(request, answer -> {
                 Status result = answer instanceof Packet.StatusReply reply ? StatusPackets.status(reply) : status();
                 callbacks.execute(() -> future.complete(result));
             });
@@ -194,11 +194,13 @@ public final class LocalMember implements Member {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable EntryTooLargeException refusalOf(int bytes) {
-        return bytes <= node.maxEntryBytes()
+    @Nullable
+    EntryTooLargeException refusalOf(int bytes) {
+        return bytes <= node.config().maxEntryBytes()
                 ? null
                 : new EntryTooLargeException("A payload is " + bytes
-                        + " bytes, which exceeds the cluster's limit of " + node.maxEntryBytes()
+                        + " bytes, which exceeds the cluster's limit of "
+                        + node.config().maxEntryBytes()
                         + " bytes. Nothing was appended.");
     }
 
@@ -220,17 +222,17 @@ public final class LocalMember implements Member {
 
     @Override
     public Subscription onTerm(Consumer<Term> consumer) {
-        return node.statusPublisher().onTerm(consumer);
+        return components.statusPublisher.onTerm(consumer);
     }
 
     @Override
     public Subscription onEvent(Consumer<MemberEvent> consumer) {
-        return node.monitor().chronicle().watch(consumer);
+        return components.monitor.events().watch(consumer);
     }
 
     @Override
     public Subscription onRoster(Consumer<Roster> consumer) {
-        return node.statusPublisher().onRoster(consumer);
+        return components.statusPublisher.onRoster(consumer);
     }
 
     @Override
@@ -245,7 +247,7 @@ public final class LocalMember implements Member {
     public CompletableFuture<Void> leaveAsync() {
         CompletableFuture<Void> left = new CompletableFuture<>();
         node.loop().execute(() -> {
-            node.lifecycle().leave().whenComplete((done, failure) -> {
+            components.lifecycle.leave().whenComplete((done, failure) -> {
                 if (failure != null) {
                     left.completeExceptionally(failure);
                 }
@@ -253,7 +255,7 @@ public final class LocalMember implements Member {
         });
         // Complete the future however the member stops.
         closed.whenComplete((ended, cause) -> {
-            MembershipLifecycle lifecycle = node.lifecycle();
+            MembershipLifecycle lifecycle = components.lifecycle;
             if (lifecycle.hasLeft()) {
                 left.complete(null);
             } else if (lifecycle.hasAskedToLeave()) {
@@ -312,11 +314,11 @@ public final class LocalMember implements Member {
     }
 
     private long transferTimeoutMs() {
-        return (long) TRANSFER_ELECTION_TIMEOUTS * node.electionTimeoutMs();
+        return (long) TRANSFER_ELECTION_TIMEOUTS * node.config().electionTimeoutMs();
     }
 
     private CompletableFuture<Void> ask(AdminOperation operation, long limitMs) {
-        AdminCall call = new AdminCall(node, callbacks, operation, limitMs);
+        AdminCall call = new AdminCall(node, components.requests, callbacks, operation, limitMs);
         CompletableFuture<Void> answer = call.begin();
         waiters.add(answer, () -> call.memberStopped(stopCause()));
         return answer;
@@ -343,10 +345,10 @@ public final class LocalMember implements Member {
 
     @Override
     public void close() {
-        if (ephemeral && !closed.isDone()) {
+        if (node.config().options().isEphemeral() && !closed.isDone()) {
             tryToLeave();
         }
-        node.loop().execute(node.lifecycle()::retire);
+        node.loop().execute(components.lifecycle::retire);
         await(
                 closed.handle((done, cause) -> null),
                 timeoutMs,
@@ -361,12 +363,12 @@ public final class LocalMember implements Member {
 
     /** Describes the errors from the addresses that this member tried to join through. */
     public String joinComplaints() {
-        return node.lifecycle().joinComplaints();
+        return components.lifecycle.joinComplaints();
     }
 
     private void tryToLeave() {
         try {
-            await(leaveAsync(), 2L * node.electionTimeoutMs(), "Leaving the cluster timed out.");
+            await(leaveAsync(), 2L * node.config().electionTimeoutMs(), "Leaving the cluster timed out.");
         } catch (RaftException e) {
             // The cluster is unreachable, or this is its last member and there is nothing to leave.
             node.log().info("Closing the member without leaving the cluster: {}", e.getMessage());

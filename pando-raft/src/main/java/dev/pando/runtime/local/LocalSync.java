@@ -8,7 +8,8 @@ import dev.pando.RaftException;
 import dev.pando.Sync;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Futures;
-import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link Sync} of a member in this process: read barriers and waiting for applied indexes. */
 public final class LocalSync implements Sync {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final LeaderRequests requests;
     private final EventLoop callbacks;
     private final long timeoutMs;
     private final Object lock = new Object();
@@ -41,10 +43,11 @@ public final class LocalSync implements Sync {
 
     private @Nullable RaftException closed;
 
-    public LocalSync(RaftNode node, EventLoop callbacks, long timeoutMs) {
+    LocalSync(NodeContext node, LeaderRequests requests, EventLoop callbacks) {
         this.node = node;
+        this.requests = requests;
         this.callbacks = callbacks;
-        this.timeoutMs = timeoutMs;
+        this.timeoutMs = node.config().appendTimeoutMs();
     }
 
     @Override
@@ -123,14 +126,14 @@ public final class LocalSync implements Sync {
             forget(batch);
             return;
         }
-        node.requests().handle(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), answer -> {
+        requests.handle(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), answer -> {
             if (answer instanceof Packet.ReadIndexReply reply) {
                 callbacks.execute(() -> {
                     batch.forEach(barrier -> barrier.complete(reply.index()));
                     forget(batch);
                 });
             } else {
-                node.loop().schedule(node.electionTimeoutNanos() / 20, () -> ask(batch, leaseSuffices));
+                node.loop().schedule(node.config().electionTimeoutNanos() / 20, () -> ask(batch, leaseSuffices));
             }
         });
     }
@@ -200,7 +203,7 @@ public final class LocalSync implements Sync {
         }
     }
 
-    public void close(RaftException reason) {
+    void close(RaftException reason) {
         List<CompletableFuture<?>> waiting = new ArrayList<>();
         RaftException cause = new ClosedException("The member has stopped.", reason);
         synchronized (lock) {

@@ -65,11 +65,11 @@ public final class Applier {
         if (!reading && !held && !entries.isEmpty() && entries.get(0).index() <= applied + 1) {
             take(entries);
         }
-        readOn();
+        readAhead();
     }
 
     /** Reads from disk if more committed entries have become durable. */
-    public void readOn() {
+    public void readAhead() {
         // Committed entries may not be durable on this member yet.
         long to = Math.min(committed, durable.getAsLong());
         if (reading || held || applied >= to) {
@@ -92,7 +92,7 @@ public final class Applier {
         if (!held && !entries.isEmpty()) { // entries read during a snapshot install are dropped
             take(entries);
         }
-        readOn();
+        readAhead();
     }
 
     /** Suspends applying for a snapshot install, until {@link #goOnAfter}. */
@@ -105,7 +105,7 @@ public final class Applier {
         held = false;
         applied = Math.max(applied, index);
         committed = Math.max(committed, index);
-        readOn();
+        readAhead();
     }
 
     private void take(List<LogEntry> entries) {
@@ -115,7 +115,7 @@ public final class Applier {
         }
         List<LogEntry> fresh = entries.subList(skip, entries.size());
         applied = fresh.get(fresh.size() - 1).index();
-        readOn(); // overlap the next read with applying these entries
+        readAhead(); // overlap the next read with applying these entries
         apply.accept(fresh);
     }
 }

@@ -40,7 +40,7 @@ public final class AsyncLogWriter {
     private final LogStore store;
     private final long maxBacklogBytes;
     private final WriteLatencyTracker times;
-    private final Consumer<List<Ready.Persist>> witness;
+    private final Consumer<List<Ready.Persist>> onWritten;
     private final Consumer<Event> onPersisted;
     private final Consumer<Message> send;
     private final Consumer<IOException> onFailure;
@@ -126,7 +126,7 @@ public final class AsyncLogWriter {
     /**
      * @param maxBacklogBytes the backlog above which the disk counts as far behind
      * @param times notified when writes begin and end, on the writer's loop
-     * @param witness notified of durable writes, on the writer's loop
+     * @param onWritten notified of durable writes, on the writer's loop
      */
     public AsyncLogWriter(
             EventLoop node,
@@ -134,7 +134,7 @@ public final class AsyncLogWriter {
             LogStore store,
             long maxBacklogBytes,
             WriteLatencyTracker times,
-            Consumer<List<Ready.Persist>> witness,
+            Consumer<List<Ready.Persist>> onWritten,
             Consumer<Event> onPersisted,
             Consumer<Message> send,
             Consumer<IOException> onFailure) {
@@ -143,7 +143,7 @@ public final class AsyncLogWriter {
         this.store = store;
         this.maxBacklogBytes = maxBacklogBytes;
         this.times = times;
-        this.witness = witness;
+        this.onWritten = onWritten;
         this.onPersisted = onPersisted;
         this.send = send;
         this.onFailure = onFailure;
@@ -170,7 +170,7 @@ public final class AsyncLogWriter {
     }
 
     /** How long the current write has waited for the disk or for disk space; 0 if none is waiting. */
-    public long underWayNanos() {
+    public long waitingNanos() {
         return writing || space.isLacking() ? node.nanoTime() - sinceNanos : 0;
     }
 
@@ -180,7 +180,7 @@ public final class AsyncLogWriter {
     }
 
     /** The failure of the write that needs disk space; null if the disk is not full. */
-    public @Nullable StorageFullException lackOfRoom() {
+    public @Nullable StorageFullException diskFull() {
         return space.lack();
     }
 
@@ -202,7 +202,7 @@ public final class AsyncLogWriter {
     }
 
     /** Retries a blocked write now, because files were deleted. */
-    public void roomMade() {
+    public void spaceFreed() {
         space.made();
         tick();
     }
@@ -272,7 +272,7 @@ public final class AsyncLogWriter {
         List<Ready.Persist> alone = List.of(new Ready.Persist(vote, 0, List.of(), 0));
         try {
             store.write(alone);
-            witness.accept(alone);
+            onWritten.accept(alone);
             node.execute(() -> {
                 writing = false;
                 onPersisted.accept(new Event.Voted(vote));
@@ -291,7 +291,7 @@ public final class AsyncLogWriter {
             times.begins();
             store.write(persists);
             times.ended(persists);
-            witness.accept(persists);
+            onWritten.accept(persists);
             node.executeHere(() -> written(batch, persists));
         } catch (StorageFullException e) {
             node.execute(() -> onDiskFull(e, batch));

@@ -23,17 +23,15 @@ public final class TailServer {
 
     private final NodeContext node;
     private final LeaderRequests leaderRequests;
-    private final EntryDispatcher delivery;
-    private final long group;
+    private final EntryDispatcher dispatcher;
 
     // Looked up by identity, never iterated.
     private final IdentityHashMap<Connection, Map<Long, Tailing>> tails = new IdentityHashMap<>();
 
-    public TailServer(NodeContext node, LeaderRequests leaderRequests, EntryDispatcher delivery, long group) {
+    public TailServer(NodeContext node, LeaderRequests leaderRequests, EntryDispatcher dispatcher) {
         this.node = node;
         this.leaderRequests = leaderRequests;
-        this.delivery = delivery;
-        this.group = group;
+        this.dispatcher = dispatcher;
     }
 
     public void begin(Connection connection, Packet.Tail tail) {
@@ -45,7 +43,7 @@ public final class TailServer {
                         : null;
         if (trouble != null) {
             connection.send(
-                    group,
+                    node.group(),
                     new Packet.Refused(
                             tail.requestId(), new Packet.Refusal(Packet.Refusal.Code.INVALID, null, trouble)));
             return;
@@ -70,7 +68,10 @@ public final class TailServer {
             } else if (attempts == 0 || node.isStopped()) {
                 tailing.begin(node.appliedIndex());
             } else {
-                node.loop().schedule(node.electionTimeoutNanos() / ATTEMPTS, () -> askForEnd(tailing, attempts - 1));
+                node.loop()
+                        .schedule(
+                                node.config().electionTimeoutNanos() / ATTEMPTS,
+                                () -> askForEnd(tailing, attempts - 1));
             }
         });
     }
@@ -114,7 +115,7 @@ public final class TailServer {
         void begin(long lastIndex) {
             if (!closed) {
                 ToConnection sink = new ToConnection(connection, tail.requestId());
-                feed = delivery.feed(tail.fromIndex(), lastIndex, sink);
+                feed = dispatcher.feed(tail.fromIndex(), lastIndex, sink);
                 feed.credit(credit);
             }
         }
@@ -166,7 +167,7 @@ public final class TailServer {
         }
 
         private void send(List<LogEntry> entries) {
-            if (!connection.send(group, new Packet.TailEntries(requestId, List.copyOf(entries)))) {
+            if (!connection.send(node.group(), new Packet.TailEntries(requestId, List.copyOf(entries)))) {
                 // Closing prevents a silent gap: the client resumes from its position over a new connection.
                 connection.close();
             }
@@ -175,11 +176,11 @@ public final class TailServer {
         @Override
         public void ended(@Nullable Throwable cause) {
             if (cause == null) {
-                connection.send(group, new Packet.TailEnd(requestId, lastIndex));
+                connection.send(node.group(), new Packet.TailEnd(requestId, lastIndex));
             } else if (cause instanceof CompactedException compacted) {
                 String detail = String.valueOf(compacted.getMessage());
                 connection.send(
-                        group,
+                        node.group(),
                         new Packet.Refused(requestId, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, detail)));
             } else {
                 connection.close();

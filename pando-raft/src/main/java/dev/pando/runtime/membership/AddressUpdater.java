@@ -58,7 +58,7 @@ public final class AddressUpdater {
     private void onResponse(Packet answer) {
         isRequestInFlight = false;
         boolean isRefused = answer instanceof Packet.Refused refused && isRefused(refused.refusal());
-        backoffTicks = isRefused ? node.electionTicks() : node.electionTicks() / 4;
+        backoffTicks = isRefused ? node.config().electionTicks() : node.config().electionTicks() / 4;
     }
 
     /** Returns whether the update was rejected, as opposed to no leader being available. Logs each new reason once. */

@@ -317,7 +317,7 @@ public final class ConfigChangeQueue {
         if (reason != Outcome.Reason.NOT_READY) {
             unreadyTicks = 0;
         }
-        return unreadyTicks > (long) CATCH_UP_ELECTION_TIMEOUTS * node.electionTicks();
+        return unreadyTicks > (long) CATCH_UP_ELECTION_TIMEOUTS * node.config().electionTicks();
     }
 
     private static boolean isTransient(Outcome.@Nullable Reason reason) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JoinProcedure {
     private final NodeContext node;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final MembershipLifecycle lifecycle;
     private final ProtocolLevelManager levels;
     private final PeerDialer dialer;
@@ -44,18 +44,18 @@ final class JoinProcedure {
 
     JoinProcedure(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             MembershipLifecycle lifecycle,
             ProtocolLevelManager levels,
             PeerDialer dialer,
             Admission admission) {
         this.node = node;
-        this.parts = parts;
+        this.resources = resources;
         this.lifecycle = lifecycle;
         this.levels = levels;
         this.dialer = dialer;
         this.admission = admission;
-        this.backoff = parts.backoff();
+        this.backoff = resources.backoff();
     }
 
     void begin() {
@@ -128,7 +128,8 @@ final class JoinProcedure {
             // This node is not a member yet, but its options must already match the cluster's.
             connection = dialer.connect(address, dialer.hello(null, null), this);
             timeout = node.loop()
-                    .schedule(node.electionTimeoutNanos() * 10, () -> fail("The join request timed out.", null));
+                    .schedule(
+                            node.config().electionTimeoutNanos() * 10, () -> fail("The join request timed out.", null));
         }
 
         void end() {
@@ -158,7 +159,8 @@ final class JoinProcedure {
                 return;
             }
             // Record the cluster id before sending the request, so that the leader's connection is accepted.
-            parts.identity()
+            resources
+                    .identity()
                     .becomePartOf(
                             welcome.cluster(),
                             () -> ask(opened),
@@ -186,7 +188,7 @@ final class JoinProcedure {
                 // The leader promotes this member automatically. Retry if that takes too long.
                 lastErrors.put(address, "The cluster accepted this member, but it has not caught up yet.");
                 end();
-                node.loop().schedule(node.electionTimeoutNanos() * 10, JoinProcedure.this::tryNext);
+                node.loop().schedule(node.config().electionTimeoutNanos() * 10, JoinProcedure.this::tryNext);
             } else if (packet instanceof Packet.Refused refused) {
                 Packet.Refusal refusal = refused.refusal();
                 if (refusal.code() == Packet.Refusal.Code.INVALID) {

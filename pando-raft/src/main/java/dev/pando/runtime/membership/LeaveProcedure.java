@@ -48,7 +48,7 @@ final class LeaveProcedure {
         this.ownSession = ownSession;
         this.leaderRequests = leaderRequests;
         this.untilTick = timeoutTicks;
-        this.transferTicksLeft = 2 * node.electionTicks();
+        this.transferTicksLeft = 2 * node.config().electionTicks();
     }
 
     CompletableFuture<Void> future() {
@@ -88,7 +88,7 @@ final class LeaveProcedure {
             return;
         }
         if (node.leads() && transferTicksLeft > 0) {
-            if (transferTicksLeft-- % node.electionTicks() == 0) {
+            if (transferTicksLeft-- % node.config().electionTicks() == 0) {
                 node.ask(id -> new Event.Transfer(id, null), outcome -> {});
             }
             return;

@@ -32,7 +32,7 @@ public final class MembershipLifecycle {
     private final PeerConnections peers;
     private final ProtocolLevelManager levels;
     private final PeerDialer dialer;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private volatile @Nullable JoinProcedure joiner;
     private @Nullable LeaveProcedure leaving;
     private @Nullable ShutdownHandover handover;
@@ -54,7 +54,7 @@ public final class MembershipLifecycle {
 
     public MembershipLifecycle(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             MemberSession ownSession,
             LeaderRequests leaderRequests,
             PeerConnections peers,
@@ -66,7 +66,7 @@ public final class MembershipLifecycle {
         this.peers = peers;
         this.levels = levels;
         this.dialer = dialer;
-        this.parts = parts;
+        this.resources = resources;
     }
 
     public void tick() {
@@ -85,13 +85,13 @@ public final class MembershipLifecycle {
 
     /** Sends join requests until the member has joined. */
     public void join(Admission admission) {
-        JoinProcedure procedure = new JoinProcedure(node, parts, this, levels, dialer, admission);
+        JoinProcedure procedure = new JoinProcedure(node, resources, this, levels, dialer, admission);
         joiner = procedure;
         procedure.begin();
     }
 
     void joinRefused(String detail) {
-        parts.voting().completeExceptionally(new JoinException("The cluster refused the join request. " + detail));
+        resources.voting().completeExceptionally(new JoinException("The cluster refused the join request. " + detail));
     }
 
     /** Describes the responses to the join requests so far; empty if none were sent. Called by any thread. */
@@ -117,7 +117,7 @@ public final class MembershipLifecycle {
                 if (hasCurrentAddress(configuration)) {
                     endJoining();
                 }
-                parts.voting().complete(null);
+                resources.voting().complete(null);
             }
         } else if (sinceIndex != 0 && !node.configuration().contains(self())) {
             // This configuration is committed, and is newer than the one that contained this member.
@@ -156,8 +156,12 @@ public final class MembershipLifecycle {
         if (inProgress != null) {
             return inProgress.future();
         }
-        LeaveProcedure begun =
-                new LeaveProcedure(node, this, ownSession, leaderRequests, parts.joinTimeoutMs() / node.tickMs());
+        LeaveProcedure begun = new LeaveProcedure(
+                node,
+                this,
+                ownSession,
+                leaderRequests,
+                resources.config().joinTimeoutMs() / node.config().core().tickMs());
         leaving = begun;
         hasAskedToLeave = false;
         ownSession.refuseMore("The member is leaving its cluster.");
@@ -183,7 +187,7 @@ public final class MembershipLifecycle {
     void leaveFailed(LeaveProcedure failed, RaftException cause) {
         leaving = null;
         ownSession.takeMore();
-        parts.callbackLoop().execute(() -> failed.future().completeExceptionally(cause));
+        resources.loops().callbacks.execute(() -> failed.future().completeExceptionally(cause));
     }
 
     /** Handles the commit of a removal that this member requested. Notifies the caller before the member stops. */
@@ -192,9 +196,9 @@ public final class MembershipLifecycle {
             return;
         }
         hasLeft = true;
-        parts.identity().removed();
+        resources.identity().removed();
         CompletableFuture<Void> future = leaving == null ? new CompletableFuture<>() : leaving.future();
-        parts.callbackLoop().execute(() -> {
+        resources.loops().callbacks.execute(() -> {
             future.complete(null);
             node.loop().execute(() -> node.stop(null));
         });
@@ -207,7 +211,7 @@ public final class MembershipLifecycle {
     private void stopIfStuck() {
         stuckTicks = node.appliedIndex() == appliedAtLastTick ? stuckTicks + 1 : 0;
         appliedAtLastTick = node.appliedIndex();
-        if (stuckTicks > STUCK_ELECTION_TIMEOUTS * node.electionTicks() && !node.isStopped()) {
+        if (stuckTicks > STUCK_ELECTION_TIMEOUTS * node.config().electionTicks() && !node.isStopped()) {
             removed();
         }
     }
@@ -219,7 +223,7 @@ public final class MembershipLifecycle {
             left();
             return;
         }
-        parts.identity().removed();
+        resources.identity().removed();
         node.stop(new RemovedException("Member " + self() + " was removed from its cluster, and its data cannot be used"
                 + " again. Join as a new member with an empty data directory."));
     }

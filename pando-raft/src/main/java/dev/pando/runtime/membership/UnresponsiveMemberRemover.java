@@ -43,8 +43,8 @@ public final class UnresponsiveMemberRemover {
             NodeContext node, ConfigChangeQueue configChanges, long timeoutMs, long learnerTimeoutMs) {
         this.node = node;
         this.configChanges = configChanges;
-        this.timeoutTicks = timeoutMs / node.tickMs();
-        this.learnerTimeoutTicks = learnerTimeoutMs / node.tickMs();
+        this.timeoutTicks = timeoutMs / node.config().core().tickMs();
+        this.learnerTimeoutTicks = learnerTimeoutMs / node.config().core().tickMs();
     }
 
     public void tick() {
@@ -79,7 +79,7 @@ public final class UnresponsiveMemberRemover {
             if (node.configuration().isLearner(id)) {
                 Progress before = learners.get(id);
                 boolean isFetching = follower.state() == FollowerStatus.State.SNAPSHOT
-                        && follower.silentTicks() < node.electionTicks();
+                        && follower.silentTicks() < node.config().electionTicks();
                 if (before == null || isFetching || before.matchIndex() != follower.matchIndex()) {
                     learners.put(id, new Progress(follower.matchIndex(), now));
                 }
@@ -94,7 +94,10 @@ public final class UnresponsiveMemberRemover {
                 continue;
             }
             if (timeoutTicks > 0 && follower.silentTicks() >= timeoutTicks) {
-                return new Removal(id, "has not responded for " + timeoutTicks * node.tickMs() + " ms");
+                return new Removal(
+                        id,
+                        "has not responded for "
+                                + timeoutTicks * node.config().core().tickMs() + " ms");
             }
             Progress learner = learners.get(id);
             boolean isBehind = follower.matchIndex() < node.core().lastIndex();
@@ -102,7 +105,7 @@ public final class UnresponsiveMemberRemover {
                 return new Removal(
                         id,
                         "joined but made no progress beyond entry " + learner.matchIndex() + " for "
-                                + learnerTimeoutTicks * node.tickMs() + " ms");
+                                + learnerTimeoutTicks * node.config().core().tickMs() + " ms");
             }
         }
         return null;
@@ -110,7 +113,7 @@ public final class UnresponsiveMemberRemover {
 
     private void onResponse(Packet answer) {
         isRequestInFlight = false;
-        backoffTicks = node.electionTicks();
+        backoffTicks = node.config().electionTicks();
         if (answer instanceof Packet.Refused refused
                 && !refused.refusal().detail().equals(lastRejection)) {
             lastRejection = refused.refusal().detail();

@@ -25,8 +25,8 @@ public final class NodeMonitor {
     public static final String UNREACHABLE = "unreachable";
 
     private final NodeContext node;
-    private final NodeMetrics measurements;
-    private final EventHistory chronicle;
+    private final NodeMetrics metrics;
+    private final EventHistory events;
     private final EventRecorder recorder;
     private final MemberLogger log;
     private final WriteLatencyTracker writeTimes;
@@ -37,15 +37,17 @@ public final class NodeMonitor {
     /** The current term. Read by any thread that records an event. */
     private volatile long term;
 
-    public NodeMonitor(NodeContext node, NodeResources parts) {
+    public NodeMonitor(NodeContext node, NodeResources resources) {
         this.node = node;
-        this.measurements =
-                new NodeMetrics(parts.loop(), parts.store(), parts.environment().transport());
-        this.chronicle = new EventHistory(measurements::uptimeMs, parts.callbackLoop());
-        this.recorder = EventRecorder.of(parts.self().brief(), parts.group());
-        this.log = parts.log();
-        this.writeTimes = new WriteLatencyTracker(parts.writerLoop(), measurements.writes(), recorder);
-        this.commitTimes = new CommitLatencyTracker(parts.loop(), measurements.commits(), recorder);
+        this.metrics = new NodeMetrics(
+                resources.loops().node,
+                resources.store(),
+                resources.environment().transport());
+        this.events = new EventHistory(metrics::uptimeMs, resources.loops().callbacks);
+        this.recorder = EventRecorder.of(node.self().brief(), node.group());
+        this.log = resources.log();
+        this.writeTimes = new WriteLatencyTracker(resources.loops().writer, metrics.writes(), recorder);
+        this.commitTimes = new CommitLatencyTracker(resources.loops().node, metrics.commits(), recorder);
         this.slowDisk = new SlowDiskMonitor(node, this);
         this.fullDisk = new FullDiskMonitor(node, this);
     }
@@ -57,7 +59,7 @@ public final class NodeMonitor {
 
     private void note(MemberEvent.Kind kind, @Nullable MemberId about, String detail, @Nullable Throwable cause) {
         log.say(level(kind), cause, "{}", detail);
-        recorder.happened(chronicle.add(kind, term, about, detail));
+        recorder.happened(events.add(kind, term, about, detail));
     }
 
     private static Level level(MemberEvent.Kind kind) {
@@ -82,13 +84,13 @@ public final class NodeMonitor {
         RaftCore core = node.core();
         MemberId leader = core.leader();
         term = core.term();
-        log.isIn(term);
+        log.setTerm(term);
         commitTimes.clear();
         if (core.role() == Role.CANDIDATE) {
-            measurements.campaigned();
+            metrics.campaigned();
             note(MemberEvent.Kind.ELECTION, node.self(), "This member started an election.");
         } else if (leader != null) {
-            measurements.sawLeader();
+            metrics.sawLeader();
             boolean isHere = leader.equals(node.self());
             note(
                     MemberEvent.Kind.LEADER,
@@ -111,22 +113,22 @@ public final class NodeMonitor {
             return;
         }
         for (Status.MemberStatus member : now) {
-            boolean isSilent = member.state().equals(UNREACHABLE);
-            boolean wasSilent = former.stream()
+            boolean isUnresponsive = member.state().equals(UNREACHABLE);
+            boolean wasUnresponsive = former.stream()
                     .anyMatch(then ->
                             then.id().equals(member.id()) && then.state().equals(UNREACHABLE));
-            if (isSilent != wasSilent) {
+            if (isUnresponsive != wasUnresponsive) {
                 String who = "Member " + member.id().brief() + " at " + member.address();
                 note(
-                        isSilent ? MemberEvent.Kind.SILENT : MemberEvent.Kind.HEARD,
+                        isUnresponsive ? MemberEvent.Kind.SILENT : MemberEvent.Kind.HEARD,
                         member.id(),
-                        who + (isSilent ? " is not responding." : " is responding again."));
+                        who + (isUnresponsive ? " is not responding." : " is responding again."));
             }
         }
     }
 
     public void tookSnapshot(SnapshotStore.Snapshot snapshot) {
-        measurements.tookSnapshot();
+        metrics.tookSnapshot();
         note(
                 MemberEvent.Kind.SNAPSHOT_TAKEN,
                 null,
@@ -134,7 +136,7 @@ public final class NodeMonitor {
     }
 
     public void receivedSnapshot(MemberId from, SnapshotPoint point) {
-        measurements.receivedSnapshot();
+        metrics.receivedSnapshot();
         note(
                 MemberEvent.Kind.SNAPSHOT_RECEIVED,
                 from,
@@ -143,7 +145,7 @@ public final class NodeMonitor {
 
     /** Records that corrupt data was repaired or replaced. */
     public void mended(String detail) {
-        measurements.mended();
+        metrics.mended();
         note(MemberEvent.Kind.MENDED, null, detail);
     }
 
@@ -162,13 +164,13 @@ public final class NodeMonitor {
     }
 
     /** Read by any thread. */
-    public NodeMetrics measurements() {
-        return measurements;
+    public NodeMetrics metrics() {
+        return metrics;
     }
 
     /** Read by any thread. */
-    public EventHistory chronicle() {
-        return chronicle;
+    public EventHistory events() {
+        return events;
     }
 
     /** Times writes to the log. */

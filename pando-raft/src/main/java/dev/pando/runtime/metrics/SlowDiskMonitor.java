@@ -25,7 +25,7 @@ final class SlowDiskMonitor {
 
     /** @param nanos how long the current write has been waiting for the disk */
     void tick(long nanos) {
-        if (nanos < node.electionTimeoutNanos() / 2) {
+        if (nanos < node.config().electionTimeoutNanos() / 2) {
             return;
         }
         long now = node.loop().nanoTime();

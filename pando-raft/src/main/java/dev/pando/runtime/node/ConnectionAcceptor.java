@@ -60,12 +60,12 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         return refusal != null
                 ? refusal
                 : new Verdict.Welcome(
-                        here.level().highest(),
+                        here.components().level.highest(),
                         here.cluster(),
                         here.self(),
-                        here.maxEntryBytes(),
+                        here.config().maxEntryBytes(),
                         incarnation,
-                        here.priority());
+                        here.config().options().priority());
     }
 
     private static Verdict.@Nullable Refusal refuse(RaftNode here, Hello hello) {
@@ -96,23 +96,24 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         if (sender == null && hello.maxEntryBytes() == 0) {
             return null;
         }
-        if (hello.maxLevel() < here.level().committed()) {
+        if (hello.maxLevel() < here.components().level.committed()) {
             return tooOld(here, hello, sender);
         }
         Verdict.Refusal copy = sender == null ? null : refuseCopies(here, hello, sender);
         if (copy != null) {
             return copy;
         }
-        if (hello.maxEntryBytes() != here.maxEntryBytes() || hello.electionTimeoutMs() != here.electionTimeoutMs()) {
+        if (hello.maxEntryBytes() != here.config().maxEntryBytes()
+                || hello.electionTimeoutMs() != here.config().electionTimeoutMs()) {
             return new Verdict.Refusal(
                     Verdict.Code.OPTIONS,
                     ("All members must use the same options. The maximum entry size (maxEntryBytes) is %d"
                                     + " bytes on the accepting member and %d on the connecting member; the election"
                                     + " timeout is %d ms and %d ms respectively.")
                             .formatted(
-                                    here.maxEntryBytes(),
+                                    here.config().maxEntryBytes(),
                                     hello.maxEntryBytes(),
-                                    here.electionTimeoutMs(),
+                                    here.config().electionTimeoutMs(),
                                     hello.electionTimeoutMs()));
         }
         return null;
@@ -123,11 +124,11 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
      * so, because it receives no log entries.
      */
     private static Verdict.Refusal tooOld(RaftNode here, Hello hello, @Nullable MemberId sender) {
-        String detail =
-                "This cluster has reached protocol level " + here.level().committed()
-                        + ", but the connecting member supports at most level " + hello.maxLevel()
-                        + ". Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel.";
-        if (sender != null && !isMember(here.statusPublisher().roster(), sender)) {
+        String detail = "This cluster has reached protocol level "
+                + here.components().level.committed()
+                + ", but the connecting member supports at most level " + hello.maxLevel()
+                + ". Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel.";
+        if (sender != null && !isMember(here.components().statusPublisher.roster(), sender)) {
             detail += " Member " + sender.brief()
                     + " is not among the cluster's members: if it was removed, join as a new member instead.";
         }
@@ -145,10 +146,14 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         if (here.self().equals(sender)) {
             return copy("Member " + sender + " is already running at " + here.advertised());
         }
-        return switch (here.processes().greet(sender, hello.incarnation())) {
+        return switch (here.components().incarnations.greet(sender, hello.incarnation())) {
             case WELCOME -> null;
             case ASK_AGAIN -> {
-                here.loop().execute(() -> here.findOut(sender, hello.incarnation()));
+                here.loop().execute(() -> {
+                    if (!here.isStopped()) {
+                        here.components().peers.findOut(sender, hello.incarnation());
+                    }
+                });
                 yield new Verdict.Refusal(
                         Verdict.Code.CLOSED,
                         "Another process was recently connected as member " + sender.brief()
@@ -174,7 +179,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         RemotePrincipal caller = RemotePrincipal.of(hello);
         if (caller.equals(RemotePrincipal.CLIENT)) {
             ClientConnection client = new ClientConnection(
-                    connection, (wrapped, id) -> here.appends().detach(id, wrapped));
+                    connection, (wrapped, id) -> here.components().appends.detach(id, wrapped));
             return handler(here, caller, client, client::heard);
         }
         return handler(here, caller, connection, packet -> packet);
@@ -188,7 +193,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
      */
     private static ConnectionHandler handler(
             RaftNode here, RemotePrincipal caller, Connection wrapped, UnaryOperator<Packet> translate) {
-        here.loop().execute(() -> here.packetRouter().opened(caller, wrapped));
+        here.loop().execute(() -> here.components().packetRouter.opened(caller, wrapped));
         return PeerConnections.on(here.loop(), new ConnectionHandler() {
             @Override
             public void opened(Connection opened, Verdict.Welcome welcome) {
@@ -197,12 +202,12 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
 
             @Override
             public void received(Connection from, long group, Packet packet) {
-                here.packetRouter().received(wrapped, caller, group, translate.apply(packet));
+                here.components().packetRouter.received(wrapped, caller, group, translate.apply(packet));
             }
 
             @Override
             public void closed(Connection old, CloseReason reason) {
-                here.packetRouter().closed(caller, wrapped);
+                here.components().packetRouter.closed(caller, wrapped);
             }
         });
     }

@@ -2,6 +2,7 @@ package dev.pando.runtime.node;
 
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.LeaderRequests;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.leadership.LeadershipTransfers;
 import dev.pando.runtime.read.ReadIndexBatcher;
 import dev.pando.runtime.read.ReadIndexHandler;
@@ -20,7 +21,8 @@ import java.util.function.Predicate;
  * forwards them at most one hop. Runs on the node's event loop.
  */
 public final class LeaderRequestRouter implements LeaderRequests {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeComponents components;
     private final LeadershipTransfers transfers;
     private final ReadIndexHandler reads;
     private final ReadIndexBatcher byQuorum;
@@ -40,8 +42,9 @@ public final class LeaderRequestRouter implements LeaderRequests {
      */
     private record Forwarded(Packet request, Consumer<Packet> reply, long untilTick) {}
 
-    LeaderRequestRouter(RaftNode node) {
+    LeaderRequestRouter(NodeContext node, NodeComponents components) {
         this.node = node;
+        this.components = components;
         this.transfers = new LeadershipTransfers(node);
         this.reads = new ReadIndexHandler(node);
         this.byQuorum = newReadBatcher(false);
@@ -59,7 +62,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
             }
         } else if (request instanceof Packet.Join join) {
             if (node.leads()) {
-                node.membership().join(join, reply);
+                components.configChanges.join(join, reply);
             } else {
                 spreadAddress(join);
                 forward(
@@ -72,7 +75,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
             }
         } else if (request instanceof Packet.Reconfigure reconfigure) {
             if (node.leads()) {
-                node.membership().reconfigure(reconfigure, reply);
+                components.configChanges.reconfigure(reconfigure, reply);
             } else {
                 forward(
                         reconfigure.forwarded(),
@@ -85,7 +88,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
             transfers.handle(transfer, reply);
         } else if (request instanceof Packet.Status status) {
             if (node.leads() || status.forwarded()) {
-                reply.accept(node.statusReply(status.requestId()));
+                reply.accept(components.statusPublisher.statusReply(status.requestId()));
             } else {
                 forwardStatus(status, reply);
             }
@@ -99,11 +102,11 @@ public final class LeaderRequestRouter implements LeaderRequests {
      * a leader the move can't be recorded, yet a candidate may need its vote.
      */
     private void spreadAddress(Packet.Join join) {
-        boolean isKnown = node.peers().heardOf(join.server());
+        boolean isKnown = components.peers.heardOf(join.server());
         if (isKnown && !join.forwarded() && node.core().leader() == null) {
             Packet told = new Packet.Join(
                     node.nextRequestId(), join.server(), join.isReplica(), join.replaced(), join.highestLevel(), true);
-            node.peers().spread(told, join.server().id());
+            components.peers.spread(told, join.server().id());
         }
     }
 
@@ -122,7 +125,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
     private ReadIndexBatcher newReadBatcher(boolean leaseSuffices) {
         return new ReadIndexBatcher(
                 answer -> askReadIndex(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), answer),
-                node.electionTicks() / 2);
+                node.config().electionTicks() / 2);
     }
 
     private void askReadIndex(Packet.ReadIndex read, Consumer<Packet> reply) {
@@ -192,8 +195,10 @@ public final class LeaderRequestRouter implements LeaderRequests {
         forward(
                 false,
                 status.requestId(),
-                answer ->
-                        reply.accept(answer instanceof Packet.Refused ? node.statusReply(status.requestId()) : answer),
+                answer -> reply.accept(
+                        answer instanceof Packet.Refused
+                                ? components.statusPublisher.statusReply(status.requestId())
+                                : answer),
                 id -> new Packet.Status(id, true),
                 1);
     }
@@ -216,9 +221,9 @@ public final class LeaderRequestRouter implements LeaderRequests {
         send(
                 node.nextRequestId(),
                 reply,
-                id -> new Packet.Join(id, server, false, null, node.level().highest(), false),
+                id -> new Packet.Join(id, server, false, null, components.level.highest(), false),
                 1,
-                packet -> node.sendToAnybody(turn, packet));
+                packet -> components.peers.sendToAnybody(turn, packet));
     }
 
     private void send(
@@ -228,7 +233,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
             int electionTimeouts,
             Predicate<Packet> sender) {
         long id = node.nextRequestId();
-        long untilTick = now + (long) electionTimeouts * node.electionTicks();
+        long untilTick = now + (long) electionTimeouts * node.config().electionTicks();
         Packet packet = request.apply(id);
         forwarded.put(id, new Forwarded(packet, answer -> reply.accept(withId(answer, requestId)), untilTick));
         if (!sender.test(packet)) {

@@ -3,9 +3,9 @@ package dev.pando.runtime.node;
 import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
-import dev.pando.runtime.append.AppendRouter;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.log.TailServer;
-import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.read.QueryHandler;
 import dev.pando.runtime.repair.RepairRequestHandler;
 import dev.pando.transport.Connection;
@@ -18,9 +18,8 @@ import java.util.Set;
  * sender. Runs on the node's event loop.
  */
 final class PacketRouter {
-    private final RaftNode node;
-    private final PeerConnections peers;
-    private final AppendRouter appends;
+    private final NodeContext node;
+    private final NodeComponents components;
     private final TailServer tails;
     private final QueryHandler queries;
     private final RepairRequestHandler repairRequests;
@@ -28,25 +27,19 @@ final class PacketRouter {
     /** Open client connections. */
     private final Set<Connection> clients = new LinkedHashSet<>();
 
-    PacketRouter(
-            RaftNode node,
-            PeerConnections peers,
-            AppendRouter appends,
-            TailServer tails,
-            RepairRequestHandler repairRequests) {
+    PacketRouter(NodeContext node, NodeResources resources, NodeComponents components) {
         this.node = node;
-        this.peers = peers;
-        this.appends = appends;
-        this.tails = tails;
-        this.queries = new QueryHandler(node, node.registry(), node.machines(), node.requests());
-        this.repairRequests = repairRequests;
+        this.components = components;
+        this.tails = new TailServer(node, components.requests, components.dispatcher);
+        this.queries = new QueryHandler(node, components.registry, components.machines, components.requests);
+        this.repairRequests = new RepairRequestHandler(node, resources, components.repairCoordinator);
     }
 
     /** Registers a new inbound connection. */
     void opened(RemotePrincipal caller, Connection connection) {
         MemberId member = caller.member();
         if (member != null) {
-            peers.inboundOpened(member, caller.process(), caller.level(), connection);
+            components.peers.inboundOpened(member, caller.process(), caller.level(), connection);
         } else if (caller.equals(RemotePrincipal.CLIENT)) {
             clients.add(connection);
         }
@@ -60,10 +53,10 @@ final class PacketRouter {
     void closed(RemotePrincipal caller, Connection connection) {
         MemberId member = caller.member();
         if (member != null) {
-            peers.inboundClosed(member, connection);
+            components.peers.inboundClosed(member, connection);
         }
         clients.remove(connection);
-        appends.connectionClosed(connection);
+        components.appends.connectionClosed(connection);
         tails.connectionClosed(connection);
     }
 
@@ -73,7 +66,7 @@ final class PacketRouter {
             return;
         }
         MemberId member = caller.member();
-        if (!caller.knows(node.level().committed())) {
+        if (!caller.knows(components.level.committed())) {
             connection.close(); // connected before the level was raised; its next handshake is told why
         } else if (!caller.maySend(packet)) {
             node.log()
@@ -96,24 +89,24 @@ final class PacketRouter {
         }
         if (packet instanceof Packet.Raft raft) {
             step(from, raft.message());
-        } else if (node.snapshots().received(from, packet)) {
+        } else if (components.snapshots.received(from, packet)) {
             return;
         } else if (packet instanceof Packet.AppendRefused refused) {
-            appends.refused(refused);
-        } else if (!(packet instanceof Packet.Refused refused && appends.refused(refused))) {
-            node.requests().answered(packet);
+            components.appends.refused(refused);
+        } else if (!(packet instanceof Packet.Refused refused && components.appends.refused(refused))) {
+            components.requests.answered(packet);
         }
     }
 
     private void fromMember(Connection connection, MemberId sender, Packet packet) {
         if (packet instanceof Packet.Raft raft) {
             step(sender, raft.message());
-        } else if (node.snapshots().received(sender, packet)) {
+        } else if (components.snapshots.received(sender, packet)) {
             return;
         } else if (packet instanceof Packet.Append append) {
-            appends.fromMember(connection, sender, append);
+            components.appends.fromMember(connection, sender, append);
         } else if (packet instanceof Packet.OpenSession open) {
-            appends.openForMember(connection, sender, open);
+            components.appends.openForMember(connection, sender, open);
         } else if (!(packet instanceof Packet.Refused)) { // a rejection here is for an abandoned snapshot fetch
             request(connection, packet);
         }
@@ -121,9 +114,9 @@ final class PacketRouter {
 
     private void fromOthers(Connection connection, RemotePrincipal caller, Packet packet) {
         if (packet instanceof Packet.Append append) {
-            appends.fromClient(connection, append);
+            components.appends.fromClient(connection, append);
         } else if (packet instanceof Packet.OpenSession open) {
-            appends.openForClient(connection, open);
+            components.appends.openForClient(connection, open);
         } else if (packet instanceof Packet.Tail tail) {
             tails.begin(connection, tail);
         } else if (packet instanceof Packet.TailCredit credit) {
@@ -133,7 +126,7 @@ final class PacketRouter {
         } else if (packet instanceof Packet.Query query) {
             queries.fromClient(connection, query);
         } else if (packet instanceof Packet.ReadStored read) {
-            if (caller.knows(node.level().now())) {
+            if (caller.knows(components.level.now())) {
                 repairRequests.read(connection, read);
             } else { // uncommitted entries may need a protocol level that the caller does not support
                 node.answer(connection, RepairRequestHandler.notStored(read));
@@ -141,7 +134,7 @@ final class PacketRouter {
         } else if (packet instanceof Packet.TermQuery query) {
             repairRequests.term(connection, query);
         } else if (packet instanceof Packet.SnapshotQuery || packet instanceof Packet.SnapshotRead) {
-            node.snapshots().asked(connection, caller.process(), packet);
+            components.snapshots.asked(connection, caller.process(), packet);
         } else if (packet instanceof Packet.Leave request) {
             leave(connection, request);
         } else {
@@ -166,11 +159,11 @@ final class PacketRouter {
     }
 
     private void request(Connection connection, Packet packet) {
-        node.requests().handle(packet, answer -> node.answer(connection, answer));
+        components.requests.handle(packet, answer -> node.answer(connection, answer));
     }
 
     private void leave(Connection connection, Packet.Leave request) {
-        node.lifecycle().leave().whenComplete((done, failure) -> {
+        components.lifecycle.leave().whenComplete((done, failure) -> {
             Packet answer = failure == null
                     ? new Packet.Left(request.requestId())
                     : new Packet.Refused(

@@ -16,31 +16,33 @@ import java.util.List;
 /** Connects {@link PeerConnections} to the node. */
 final class PeerWiring implements PeerConnections.Wiring {
     private final RaftNode node;
-    private final NodeResources parts;
+    private final NodeResources resources;
 
-    PeerWiring(RaftNode node, NodeResources parts) {
+    PeerWiring(RaftNode node, NodeResources resources) {
         this.node = node;
-        this.parts = parts;
+        this.resources = resources;
     }
 
     @Override
     public EventLoop loop() {
-        return parts.loop();
+        return resources.loops().node;
     }
 
     @Override
     public MemberId self() {
-        return parts.self();
+        return node.self();
     }
 
     @Override
     public long group() {
-        return parts.group();
+        return node.group();
     }
 
     @Override
     public Connection connect(MemberId member, String address, ConnectionHandler handler) {
-        return node.dialer().connect(address, node.dialer().hello(parts.self(), member), handler);
+        return node.components()
+                .dialer
+                .connect(address, node.components().dialer.hello(node.self(), member), handler);
     }
 
     @Override
@@ -56,17 +58,17 @@ final class PeerWiring implements PeerConnections.Wiring {
 
     @Override
     public int committedLevel() {
-        return node.level().committed();
+        return node.components().level.committed();
     }
 
     @Override
     public List<String> hints() {
-        return parts.hints();
+        return resources.hints();
     }
 
     @Override
     public void received(Connection connection, MemberId from, Packet packet) {
-        node.packetRouter().answered(from, packet);
+        node.components().packetRouter.answered(from, packet);
     }
 
     @Override
@@ -77,8 +79,8 @@ final class PeerWiring implements PeerConnections.Wiring {
     @Override
     public void reachable(MemberId member) {
         if (member.equals(node.core().leader())) {
-            node.memberSession().leaderChanged();
-            node.requests().leaderReachable();
+            node.components().memberSession.leaderChanged();
+            node.components().requests.leaderReachable();
         }
     }
 
@@ -89,6 +91,6 @@ final class PeerWiring implements PeerConnections.Wiring {
 
     @Override
     public Backoff backoff() {
-        return parts.backoff();
+        return resources.backoff();
     }
 }

@@ -69,8 +69,8 @@ public final class SessionProxy implements Connection {
      */
     public SessionProxy(RaftNode node, EventLoop callbacks, LongSupplier random, long timeoutMs) {
         this.node = node;
-        this.connection =
-                new ClientConnection(this, (known, id) -> node.appends().detach(id, known));
+        this.connection = new ClientConnection(
+                this, (known, id) -> node.components().appends.detach(id, known));
         this.loop = node.loop();
         this.callbacks = callbacks;
         this.random = random;
@@ -147,7 +147,7 @@ public final class SessionProxy implements Connection {
             end(append, () -> append.fail(isClosed(append)));
             return;
         }
-        Session session = node.sessions().get(connection.idOf(append.session()));
+        Session session = node.components().sessions.get(connection.idOf(append.session()));
         if (session != null && append.isForgottenBy(session)) {
             long last = session.lastSequence();
             end(
@@ -166,7 +166,9 @@ public final class SessionProxy implements Connection {
     }
 
     private void receive(Packet packet) {
-        node.packetRouter().received(connection, RemotePrincipal.CLIENT, node.group(), connection.heard(packet));
+        node.components()
+                .packetRouter
+                .received(connection, RemotePrincipal.CLIENT, node.group(), connection.heard(packet));
     }
 
     private void end(ProxiedAppend append, Runnable completion) {
@@ -179,7 +181,7 @@ public final class SessionProxy implements Connection {
             others.remove(append);
             if (others.isEmpty()) {
                 inFlight.remove(append.session());
-                node.appends().detach(connection.idOf(append.session()), connection);
+                node.components().appends.detach(connection.idOf(append.session()), connection);
             }
         }
         callbacks.execute(completion);

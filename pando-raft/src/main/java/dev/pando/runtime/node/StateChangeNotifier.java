@@ -4,6 +4,7 @@ import dev.pando.core.RaftCore;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.NodeContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +18,8 @@ final class StateChangeNotifier {
     /** The request id of an unsolicited response. */
     private static final long UNASKED = 0;
 
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeComponents components;
     private final RaftCore core;
 
     private long term = -1;
@@ -29,38 +31,39 @@ final class StateChangeNotifier {
     /** The servers that this member connects to. */
     private List<Server> knownServers = List.of();
 
-    StateChangeNotifier(RaftNode node) {
+    StateChangeNotifier(NodeContext node, NodeComponents components) {
         this.node = node;
+        this.components = components;
         this.core = node.core();
     }
 
     /** Handles all changes since the previous call. */
     void notice() {
         if (core.term() != term || !Objects.equals(core.leader(), leader)) {
-            node.monitor().termChanged(leader);
+            components.monitor.termChanged(leader);
             term = core.term();
             leader = core.leader();
-            node.statusPublisher().termChanged(); // first, so that callers completed below see the new term
-            node.membership().leaderChanged();
-            node.requests().leaderChanged();
-            node.appends().leaderChanged();
-            node.memberSession().leaderChanged();
+            components.statusPublisher.termChanged(); // first, so that callers completed below see the new term
+            components.configChanges.leaderChanged();
+            components.requests.leaderChanged();
+            components.appends.leaderChanged();
+            components.memberSession.leaderChanged();
         }
         boolean hasConfigurationChanged = core.configuration().index() != configurationIndex
                 || !node.configuration().equals(configuration);
         boolean hasCommittedAnother = core.committedConfiguration().index() != committedConfigurationIndex;
         if (hasConfigurationChanged || hasCommittedAnother) {
-            node.level().configured();
+            components.level.configured();
             if (node.isStopped()) {
                 return;
             }
         }
         if (hasConfigurationChanged) {
-            node.monitor().rosterChanged(configuration, node.configuration());
+            components.monitor.rosterChanged(configuration, node.configuration());
             configurationIndex = core.configuration().index();
             configuration = node.configuration();
-            node.statusPublisher().rosterChanged();
-            node.packetRouter().rosterChanged(node.statusPublisher().statusReply(UNASKED));
+            components.statusPublisher.rosterChanged();
+            components.packetRouter.rosterChanged(components.statusPublisher.statusReply(UNASKED));
         }
         if (hasConfigurationChanged || hasCommittedAnother) {
             committedConfigurationIndex = core.committedConfiguration().index();
@@ -81,10 +84,10 @@ final class StateChangeNotifier {
             }
         }
         knownServers = now;
-        node.peers().connectTo(both);
-        node.loop().schedule(3 * node.electionTimeoutNanos(), () -> {
+        components.peers.connectTo(both);
+        node.loop().schedule(3 * node.config().electionTimeoutNanos(), () -> {
             if (!node.isStopped()) {
-                node.peers().connectTo(knownServers);
+                components.peers.connectTo(knownServers);
             }
         });
     }

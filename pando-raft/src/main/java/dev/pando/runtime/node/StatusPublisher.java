@@ -13,7 +13,9 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * the callback loop.
  */
 public final class StatusPublisher {
-    private final RaftNode node;
+    private final NodeContext node;
+    private final NodeComponents components;
     private final EventLoop callbacks;
     private final Watchers<Term> terms = new Watchers<>();
     private final Watchers<Roster> rosters = new Watchers<>();
@@ -54,8 +58,9 @@ public final class StatusPublisher {
             String obstacle,
             long waitingAppends) {}
 
-    StatusPublisher(RaftNode node, EventLoop callbacks) {
+    StatusPublisher(NodeContext node, NodeComponents components, EventLoop callbacks) {
         this.node = node;
+        this.components = components;
         this.callbacks = callbacks;
         this.loopState = capture();
     }
@@ -89,12 +94,12 @@ public final class StatusPublisher {
                 last,
                 seen.obstacle.isEmpty(),
                 seen.rosterIndex,
-                node.level().now(),
+                components.level.now(),
                 seen.members,
-                node.machinesStatus(),
+                Optional.ofNullable(components.machines).map(StateMachineRunner::status),
                 seen.obstacle,
-                node.monitor().measurements().vitals(waiting),
-                node.monitor().chronicle().events());
+                components.monitor.metrics().vitals(waiting),
+                components.monitor.events().events());
     }
 
     public long lastIndex() {
@@ -150,7 +155,7 @@ public final class StatusPublisher {
         progressed();
         LoopState before = loopState;
         loopState = capture();
-        node.monitor().membersChanged(before.members, loopState.members);
+        components.monitor.membersChanged(before.members, loopState.members);
     }
 
     /** Called on the node's event loop. */
@@ -172,15 +177,13 @@ public final class StatusPublisher {
                 Optional.ofNullable(core.leader()),
                 core.configuration().index(),
                 Collections.unmodifiableList(members),
-                core.canCommit()
-                        ? diskObstacle()
-                        : obstacle(core, members) + node.peers().refusal(),
-                node.memberSession().size());
+                core.canCommit() ? diskObstacle() : obstacle(core, members) + components.peers.refusal(),
+                components.memberSession.size());
     }
 
     /** Explains why a responsive quorum is not committing; empty if it is committing. */
     private String diskObstacle() {
-        return node.isStalled()
+        return components.stalledLeader.isNeeded()
                 ? "The disks of too many voters, including this member's, are not accepting writes. Check"
                         + " their free space."
                 : "";
@@ -192,28 +195,20 @@ public final class StatusPublisher {
         if (id.equals(node.self())) {
             long durable = node.core().durableIndex();
             return new Status.MemberStatus(
-                    id,
-                    address,
-                    role(id),
-                    "ok",
-                    durable,
-                    lagOf(durable),
-                    0,
-                    0,
-                    node.level().highest());
+                    id, address, role(id), "ok", durable, lagOf(durable), 0, 0, components.level.highest());
         }
-        int known = node.peers().saidLevel(id);
+        int known = components.peers.saidLevel(id);
         int level = known == 0 ? -1 : known;
         if (follower == null) {
             return new Status.MemberStatus(id, address, role(id), "unknown", -1, -1, -1, -1, level);
         }
-        long silentMs = (long) follower.silentTicks() * node.tickMs();
+        long silentMs = (long) follower.silentTicks() * node.config().core().tickMs();
         String state = state(follower, silentMs);
         if (!follower.hasAnswered()) {
             return new Status.MemberStatus(id, address, role(id), state, -1, -1, -1, -1, level);
         }
         long match = follower.matchIndex();
-        long roundTrip = node.peers().roundTripMicros(id);
+        long roundTrip = components.peers.roundTripMicros(id);
         return new Status.MemberStatus(id, address, role(id), state, match, lagOf(match), silentMs, roundTrip, level);
     }
 
@@ -229,7 +224,7 @@ public final class StatusPublisher {
     }
 
     private String state(FollowerStatus follower, long silentMs) {
-        if (silentMs > node.electionTimeoutMs()) {
+        if (silentMs > node.config().electionTimeoutMs()) {
             return NodeMonitor.UNREACHABLE;
         }
         if (follower.state() != FollowerStatus.State.PIPELINE) {
@@ -274,7 +269,7 @@ public final class StatusPublisher {
     private final class Watchers<T> {
         private final List<Consumer<T>> consumers = new CopyOnWriteArrayList<>();
 
-        Member.Subscription add(Consumer<T> consumer, java.util.function.Supplier<T> present) {
+        Member.Subscription add(Consumer<T> consumer, Supplier<T> present) {
             callbacks.execute(() -> {
                 consumers.add(consumer);
                 consumer.accept(present.get());

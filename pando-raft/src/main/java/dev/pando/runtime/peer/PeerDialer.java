@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 /** Opens connections to other members with this member's handshake. Their handlers run on the node's event loop. */
 public final class PeerDialer {
     private final NodeContext node;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final ProtocolLevelManager level;
 
-    public PeerDialer(NodeContext node, NodeResources parts, ProtocolLevelManager level) {
+    public PeerDialer(NodeContext node, NodeResources resources, ProtocolLevelManager level) {
         this.node = node;
-        this.parts = parts;
+        this.resources = resources;
         this.level = level;
     }
 
     public Connection connect(String address, Hello hello, ConnectionHandler handler) {
-        return parts.environment().transport().connect(address, hello, PeerConnections.on(node.loop(), handler));
+        return resources.environment().transport().connect(address, hello, PeerConnections.on(node.loop(), handler));
     }
 
     /**
@@ -41,21 +41,21 @@ public final class PeerDialer {
                 node.cluster(),
                 sender,
                 expected,
-                node.maxEntryBytes(),
-                node.electionTimeoutMs(),
-                parts.incarnation());
+                node.config().maxEntryBytes(),
+                node.config().electionTimeoutMs(),
+                resources.incarnation());
     }
 
     /** Checks whether the server's process is at its address. The result arrives on the node's loop. */
     public void probe(Server server, Consumer<AddressProbe.Answer> then) {
         new AddressProbe(
                 node.loop(),
-                parts.environment().transport(),
+                resources.environment().transport(),
                 node.cluster(),
                 server.id(),
                 server.address(),
-                parts.incarnation(),
-                node.electionTimeoutNanos(),
+                resources.incarnation(),
+                node.config().electionTimeoutNanos(),
                 then);
     }
 }

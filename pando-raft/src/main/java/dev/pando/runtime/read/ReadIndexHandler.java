@@ -19,7 +19,8 @@ public final class ReadIndexHandler {
 
     public ReadIndexHandler(NodeContext node) {
         this.node = node;
-        lease = new LeaderLease(node.electionTicks(), node.tickMs());
+        lease = new LeaderLease(
+                node.config().electionTicks(), node.config().core().tickMs());
     }
 
     /**

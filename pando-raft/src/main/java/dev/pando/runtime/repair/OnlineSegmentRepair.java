@@ -56,7 +56,7 @@ final class OnlineSegmentRepair {
     private final PeerDialer dialer;
     private final SnapshotListener listener;
     private final Supplier<@Nullable StateMachineRunner> runner;
-    private final NodeResources parts;
+    private final NodeResources resources;
 
     /** The repairs in progress, by segment file. */
     private final Map<Path, SegmentRepair> repairs = new LinkedHashMap<>();
@@ -70,7 +70,7 @@ final class OnlineSegmentRepair {
 
     OnlineSegmentRepair(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             PeerDialer dialer,
             SnapshotListener listener,
@@ -80,7 +80,7 @@ final class OnlineSegmentRepair {
         this.dialer = dialer;
         this.listener = listener;
         this.runner = runner;
-        this.parts = parts;
+        this.resources = resources;
     }
 
     void found(CorruptLogException corruption, Runnable retry) {
@@ -195,7 +195,7 @@ final class OnlineSegmentRepair {
             boolean isSoonKnown = rounds < MAX_ROUNDS || (conclusiveRounds > 0 && conclusiveRounds < MAX_ROUNDS);
             hadNoReaders = waiting.isEmpty();
             backoff = isSoonKnown ? 1 : Math.min(hadNoReaders ? MAX_BACKOFF : MAX_BACKOFF_WITH_READER, 2 * backoff);
-            next = node.loop().schedule(backoff * node.electionTimeoutNanos(), this::takeTurn);
+            next = node.loop().schedule(backoff * node.config().electionTimeoutNanos(), this::takeTurn);
             nextTurn();
             retryReaders();
         }
@@ -211,7 +211,7 @@ final class OnlineSegmentRepair {
         }
 
         void begin() {
-            on(parts.readerLoop(), () -> examine(parts.store().repair(corruption)));
+            on(resources.loops().reader, () -> examine(resources.store().repair(corruption)));
         }
 
         /** Runs a disk task, unless the member has stopped: another process may own its data directory by then. */
@@ -294,7 +294,7 @@ final class OnlineSegmentRepair {
             }
             Server server = others.get(0);
             others = others.subList(1, others.size());
-            long maxBytes = StartupRepair.maxBufferedBytes(parts.environment());
+            long maxBytes = StartupRepair.maxBufferedBytes(resources.environment());
             fetch = new EntryFetcher(node, dialer, server, missing, maxBytes, answer -> {
                 fetch = null;
                 if (answer.isThere()) {
@@ -309,7 +309,7 @@ final class OnlineSegmentRepair {
         }
 
         private void put(LiveRepair repair, LiveRepair.Missing missing, List<LogEntry> entries) {
-            on(parts.readerLoop(), () -> {
+            on(resources.loops().reader, () -> {
                 if (repair.put(entries)) {
                     onNode(() -> {
                         rounds = 0;
@@ -358,10 +358,10 @@ final class OnlineSegmentRepair {
         }
 
         private boolean isCovered(LiveRepair.Missing missing) {
-            SnapshotStore.Snapshot snapshot = parts.store().snapshots().current();
+            SnapshotStore.Snapshot snapshot = resources.store().snapshots().current();
             return snapshot != null
                     && missing.lastIndex() <= snapshot.point().index()
-                    && !parts.store().snapshots().isDamaged();
+                    && !resources.store().snapshots().isDamaged();
         }
 
         /**
@@ -382,8 +382,8 @@ final class OnlineSegmentRepair {
 
         /** Compacts the log up to the snapshot, which makes the unrecoverable entries unnecessary. */
         private void beginAfterSnapshot(LiveRepair.Missing missing) {
-            on(parts.writerLoop(), () -> {
-                long base = parts.store().beginAfterSnapshot();
+            on(resources.loops().writer, () -> {
+                long base = resources.store().beginAfterSnapshot();
                 onNode(() -> {
                     listener.compacted(base);
                     if (base < missing.lastIndex() && isCovered(missing)) {

@@ -48,7 +48,7 @@ final class OnlineSnapshotRepair {
     private final NodeMonitor monitor;
     private final PeerDialer dialer;
     private final Supplier<@Nullable StateMachineRunner> runner;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final SnapshotStore store;
     private final List<Runnable> waiting = new ArrayList<>();
 
@@ -87,7 +87,7 @@ final class OnlineSnapshotRepair {
 
     OnlineSnapshotRepair(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             PeerDialer dialer,
             Supplier<@Nullable StateMachineRunner> runner) {
@@ -95,8 +95,8 @@ final class OnlineSnapshotRepair {
         this.monitor = monitor;
         this.dialer = dialer;
         this.runner = runner;
-        this.parts = parts;
-        this.store = parts.store().snapshots();
+        this.resources = resources;
+        this.store = resources.store().snapshots();
         this.nextTransferNanos = node.loop().nanoTime();
     }
 
@@ -129,7 +129,7 @@ final class OnlineSnapshotRepair {
      * copied snapshot must reach, does not change.
      */
     private void beginAfterWriter(CorruptLogException corruption) {
-        parts.writerLoop().execute(() -> node.loop().execute(() -> {
+        resources.loops().writer.execute(() -> node.loop().execute(() -> {
             if (corruption.equals(found)) {
                 proceed();
             }
@@ -144,7 +144,7 @@ final class OnlineSnapshotRepair {
         isWanted = true;
         long now = node.loop().nanoTime();
         if (node.leads() && now - nextTransferNanos >= 0) {
-            nextTransferNanos = now + TRANSFER_INTERVAL * node.electionTimeoutNanos();
+            nextTransferNanos = now + TRANSFER_INTERVAL * node.config().electionTimeoutNanos();
             node.log().info("Transferring leadership: another member needs this member's snapshot, which is corrupt.");
             node.ask(id -> new Event.Transfer(id, null), outcome -> {
                 if (outcome instanceof Outcome.Refused refused) {
@@ -202,7 +202,7 @@ final class OnlineSnapshotRepair {
     }
 
     private void proceedLater() {
-        next = node.loop().schedule(backoff * node.electionTimeoutNanos(), this::proceed);
+        next = node.loop().schedule(backoff * node.config().electionTimeoutNanos(), this::proceed);
         backoff = Math.min(MAX_BACKOFF, 2 * backoff);
     }
 
@@ -235,11 +235,11 @@ final class OnlineSnapshotRepair {
         boolean mayOthersHelp = others().stream().anyMatch(server -> configuration.isVoter(server.id()));
         boolean isNeeded = !waiting.isEmpty() || (isApplicationWaiting && mayOthersHelp);
         if (rounds >= MAX_ROUNDS && isNeeded && corruption != null) {
-            parts.snapshotLoop().execute(() -> giveUp(corruption, mayOthersHelp));
+            resources.loops().snapshots.execute(() -> giveUp(corruption, mayOthersHelp));
         } else if (rounds >= roundsUntilRecheck && isWanted) {
             isWanted = false; // set again by the next request
             roundsUntilRecheck *= 2;
-            parts.snapshotLoop().execute(this::recheck);
+            resources.loops().snapshots.execute(this::recheck);
         } else {
             proceedLater();
         }
@@ -307,8 +307,8 @@ final class OnlineSnapshotRepair {
 
         @Override
         public void opened() {
-            connection.ask(
-                    id -> new Packet.SnapshotQuery(id, Math.max(1, parts.store().baseIndex())));
+            connection.ask(id ->
+                    new Packet.SnapshotQuery(id, Math.max(1, resources.store().baseIndex())));
         }
 
         @Override
@@ -367,7 +367,7 @@ final class OnlineSnapshotRepair {
 
         private void onDisk(DiskTask task) {
             connection.cancelTimeout(); // local disk time does not count against the other member
-            parts.snapshotLoop().execute(() -> {
+            resources.loops().snapshots.execute(() -> {
                 try {
                     task.run();
                     node.loop().execute(this::requestNext);
@@ -400,7 +400,7 @@ final class OnlineSnapshotRepair {
             connection.end();
             copy = null;
             SnapshotStore.Transfer whole = transfer;
-            parts.snapshotLoop().execute(() -> {
+            resources.loops().snapshots.execute(() -> {
                 try (SnapshotStore.Transfer closing = opened(whole)) {
                     closing.complete();
                     node.loop().execute(OnlineSnapshotRepair.this::proceed);
@@ -434,7 +434,7 @@ final class OnlineSnapshotRepair {
 
         void end() {
             connection.end();
-            parts.snapshotLoop().execute(() -> {
+            resources.loops().snapshots.execute(() -> {
                 if (transfer != null) {
                     try {
                         transfer.close();

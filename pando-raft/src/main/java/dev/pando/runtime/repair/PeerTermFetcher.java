@@ -3,7 +3,7 @@ package dev.pando.runtime.repair;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
-import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.NodeConfig;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
@@ -117,7 +117,7 @@ final class PeerTermFetcher {
 
         private void ask() {
             if (!isOver) {
-                connection.send(NodeResources.GROUP, new Packet.TermQuery(1));
+                connection.send(NodeConfig.GROUP, new Packet.TermQuery(1));
             }
         }
 

@@ -58,7 +58,7 @@ final class RepairConnection implements ConnectionHandler {
     /** Restarts the response timeout, which lasts one election timeout. */
     void startTimeout() {
         cancelTimeout();
-        timeout = node.loop().schedule(node.electionTimeoutNanos(), this::lose);
+        timeout = node.loop().schedule(node.config().electionTimeoutNanos(), this::lose);
     }
 
     void cancelTimeout() {

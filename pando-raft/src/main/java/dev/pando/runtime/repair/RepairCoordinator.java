@@ -18,23 +18,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepairCoordinator implements CorruptionListener {
     private final NodeContext node;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final Scrubber scrubber;
     private final OnlineSegmentRepair segments;
     private final OnlineSnapshotRepair snapshots;
 
     public RepairCoordinator(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             PeerDialer dialer,
             SnapshotListener listener,
             Supplier<@Nullable StateMachineRunner> runner) {
         this.node = node;
-        this.parts = parts;
-        this.scrubber = new Scrubber(node, parts, monitor, this);
-        this.segments = new OnlineSegmentRepair(node, parts, monitor, dialer, listener, runner);
-        this.snapshots = new OnlineSnapshotRepair(node, parts, monitor, dialer, runner);
+        this.resources = resources;
+        this.scrubber = new Scrubber(node, resources, monitor, this);
+        this.segments = new OnlineSegmentRepair(node, resources, monitor, dialer, listener, runner);
+        this.snapshots = new OnlineSnapshotRepair(node, resources, monitor, dialer, runner);
     }
 
     /** Starts background scrubbing. Called when the member starts. */
@@ -50,7 +50,7 @@ public final class RepairCoordinator implements CorruptionListener {
             }
             if (!(failure instanceof CorruptLogException corruption)) {
                 couldNotRead(failure, retry);
-            } else if (parts.store().snapshots().isIn(corruption)) {
+            } else if (resources.store().snapshots().isIn(corruption)) {
                 snapshots.found(corruption, retry);
             } else {
                 segments.found(corruption, retry);

@@ -19,12 +19,12 @@ import java.util.List;
 public final class RepairRequestHandler {
     private final NodeContext node;
     private final CorruptionListener corruption;
-    private final NodeResources parts;
+    private final NodeResources resources;
 
-    public RepairRequestHandler(NodeContext node, NodeResources parts, CorruptionListener corruption) {
+    public RepairRequestHandler(NodeContext node, NodeResources resources, CorruptionListener corruption) {
         this.node = node;
         this.corruption = corruption;
-        this.parts = parts;
+        this.resources = resources;
     }
 
     public void read(Connection connection, Packet.ReadStored read) {
@@ -32,7 +32,7 @@ public final class RepairRequestHandler {
         if (read.fromIndex() <= core.baseIndex() || read.fromIndex() > core.lastIndex()) {
             answer(connection, read, List.of()); // compacted or never stored: the last index shows which
         } else {
-            parts.readerLoop().execute(() -> {
+            resources.loops().reader.execute(() -> {
                 List<LogEntry> entries = stored(read);
                 node.loop().execute(() -> answerIfStillThere(connection, read, entries));
             });
@@ -60,7 +60,7 @@ public final class RepairRequestHandler {
 
     private List<LogEntry> stored(Packet.ReadStored read) {
         try {
-            return parts.store().read(read.fromIndex(), read.toIndex(), Packet.ReadStored.MAX_BYTES);
+            return resources.store().read(read.fromIndex(), read.toIndex(), Packet.ReadStored.MAX_BYTES);
         } catch (IOException e) {
             corruption.found(e, CorruptionListener.NO_RETRY);
             return List.of();

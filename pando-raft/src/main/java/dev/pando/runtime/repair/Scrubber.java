@@ -18,32 +18,32 @@ final class Scrubber {
 
     private final NodeContext node;
     private final NodeMonitor monitor;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final RepairCoordinator coordinator;
     private final Scrub scrub;
 
     /** The bytes read in the current pass. */
     private long bytes;
 
-    Scrubber(NodeContext node, NodeResources parts, NodeMonitor monitor, RepairCoordinator coordinator) {
+    Scrubber(NodeContext node, NodeResources resources, NodeMonitor monitor, RepairCoordinator coordinator) {
         this.node = node;
         this.monitor = monitor;
-        this.parts = parts;
+        this.resources = resources;
         this.coordinator = coordinator;
-        this.scrub = parts.store().scrub();
+        this.scrub = resources.store().scrub();
     }
 
     void begin() {
-        if (parts.scrubBytesPerSecond() > 0) {
+        if (resources.config().scrubBytesPerSecond() > 0) {
             scheduleNext(MIN_PASS_BYTES);
         }
     }
 
     private void scheduleNext(long read) {
-        double seconds = (double) read / parts.scrubBytesPerSecond();
+        double seconds = (double) read / resources.config().scrubBytesPerSecond();
         node.loop().schedule((long) (seconds * 1e9), () -> {
             if (!node.isStopped()) {
-                parts.readerLoop().execute(this::readNext);
+                resources.loops().reader.execute(this::readNext);
             }
         });
     }
@@ -61,7 +61,7 @@ final class Scrubber {
     private void hasRead(long read) {
         if (read > 0) {
             bytes += read;
-            monitor.measurements().scrubbed(read);
+            monitor.metrics().scrubbed(read);
             scheduleNext(read);
         } else {
             long rest = Math.max(0, MIN_PASS_BYTES - bytes);
@@ -71,7 +71,7 @@ final class Scrubber {
     }
 
     void close() {
-        parts.readerLoop().execute(() -> {
+        resources.loops().reader.execute(() -> {
             try {
                 scrub.close();
             } catch (IOException e) {

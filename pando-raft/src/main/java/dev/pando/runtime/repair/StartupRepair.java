@@ -8,7 +8,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.DataDirectories;
-import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.peer.PeerConnections;
@@ -428,7 +428,7 @@ public final class StartupRepair {
             restartTimeout();
             if (isOpen) {
                 requestId++;
-                connection.send(NodeResources.GROUP, request);
+                connection.send(NodeConfig.GROUP, request);
             }
         }
 

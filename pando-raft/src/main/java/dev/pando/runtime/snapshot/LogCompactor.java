@@ -26,7 +26,7 @@ public final class LogCompactor {
     private final NodeMonitor monitor;
     private final CorruptionListener corruption;
     private final SnapshotListener listener;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final LogStore store;
 
     /** Requests whose last entry is not yet durable on this member. Used only on the node's event loop. */
@@ -64,7 +64,7 @@ public final class LogCompactor {
 
     public LogCompactor(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             CorruptionListener corruption,
             SnapshotListener listener) {
@@ -72,8 +72,8 @@ public final class LogCompactor {
         this.monitor = monitor;
         this.corruption = corruption;
         this.listener = listener;
-        this.parts = parts;
-        this.store = parts.store();
+        this.resources = resources;
+        this.store = resources.store();
         SnapshotStore.Snapshot current = store.snapshots().current();
         snapshotIndex = current == null ? 0 : current.point().index();
         formerSnapshotIndex = snapshotIndex;
@@ -112,7 +112,7 @@ public final class LogCompactor {
         List<Request> ready =
                 waiting.stream().filter(request -> request.until() <= durable).toList();
         waiting.removeAll(ready);
-        ready.forEach(request -> parts.snapshotLoop().execute(() -> take(request)));
+        ready.forEach(request -> resources.loops().snapshots.execute(() -> take(request)));
     }
 
     /**
@@ -124,7 +124,7 @@ public final class LogCompactor {
                 .filter(request -> request.taking().usesDiskSpace())
                 .toList();
         waiting.removeAll(usingSpace);
-        usingSpace.forEach(request -> parts.snapshotLoop().execute(() -> abandon(request)));
+        usingSpace.forEach(request -> resources.loops().snapshots.execute(() -> abandon(request)));
     }
 
     private void abandon(Request request) {
@@ -154,7 +154,7 @@ public final class LogCompactor {
                     new NotDoneException(
                             "Not enough disk space for a snapshot: " + e.getMessage() + " Nothing has changed.", e));
         } catch (CorruptLogException e) { // in the snapshot's input; nothing has been written yet
-            corruption.found(e, () -> parts.snapshotLoop().execute(() -> take(request)));
+            corruption.found(e, () -> resources.loops().snapshots.execute(() -> take(request)));
         } catch (IOException e) {
             complete(request.done(), MemberLoops.storageFailed(e));
             node.loop().execute(() -> node.storageFailed(e));
@@ -196,7 +196,7 @@ public final class LogCompactor {
         }
         corruption.hasSnapshot();
         long upTo = Math.max(formerSnapshotIndex, Math.min(snapshotIndex, neededAfter()));
-        parts.writerLoop().execute(() -> {
+        resources.loops().writer.execute(() -> {
             try {
                 long base = store.compact(upTo);
                 node.loop().execute(() -> {
@@ -216,7 +216,7 @@ public final class LogCompactor {
     private long neededAfter() {
         long least = Long.MAX_VALUE;
         for (FollowerStatus follower : node.core().followers()) {
-            if (follower.hasAnswered() && follower.silentTicks() < node.electionTicks()) {
+            if (follower.hasAnswered() && follower.silentTicks() < node.config().electionTicks()) {
                 least = Math.min(least, follower.matchIndex());
             }
         }
@@ -225,7 +225,7 @@ public final class LogCompactor {
 
     /** Completes the future on the callback loop, off the node's event loop. A null failure means success. */
     private void complete(CompletableFuture<Void> done, @Nullable RuntimeException failure) {
-        parts.callbackLoop().execute(() -> {
+        resources.loops().callbacks.execute(() -> {
             if (failure == null) {
                 done.complete(null);
             } else {

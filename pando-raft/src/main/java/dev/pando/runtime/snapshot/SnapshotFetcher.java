@@ -36,7 +36,7 @@ final class SnapshotFetcher {
 
     private final NodeContext node;
     private final SnapshotListener listener;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final SnapshotSourceSelector sources = new SnapshotSourceSelector();
     private final DiskFullBackoff diskFull = DiskFullBackoff.askedSeldom();
     private final LogThrottle logThrottle;
@@ -75,10 +75,10 @@ final class SnapshotFetcher {
     /** The number of pending tasks on this member's disk. */
     private int diskTasks;
 
-    SnapshotFetcher(NodeContext node, NodeResources parts, SnapshotListener listener) {
+    SnapshotFetcher(NodeContext node, NodeResources resources, SnapshotListener listener) {
         this.node = node;
         this.listener = listener;
-        this.parts = parts;
+        this.resources = resources;
         this.logThrottle = new LogThrottle(node.loop());
     }
 
@@ -167,7 +167,8 @@ final class SnapshotFetcher {
         offer = offered;
         long id = requestId;
         onDisk(() -> {
-            SnapshotStore.Transfer begun = parts.store()
+            SnapshotStore.Transfer begun = resources
+                    .store()
                     .snapshots()
                     .receive(new SnapshotStore.Snapshot(offered.point(), offered.snapshot(), offered.fileBytes()));
             long received = begun.received();
@@ -310,9 +311,11 @@ final class SnapshotFetcher {
             return; // no other member is known to be reachable
         }
         silentTicks++;
-        int timeoutTicks = RETRY_ELECTION_TIMEOUTS * node.electionTicks();
+        int timeoutTicks = RETRY_ELECTION_TIMEOUTS * node.config().electionTicks();
         if (silentTicks
-                >= (sources.hasPartOf(current) ? PARTIAL_ELECTION_TIMEOUTS * node.electionTicks() : timeoutTicks)) {
+                >= (sources.hasPartOf(current)
+                        ? PARTIAL_ELECTION_TIMEOUTS * node.config().electionTicks()
+                        : timeoutTicks)) {
             end();
             sources.abandonSource(current, node.core().leader());
             fallBackToLeader(current);
@@ -333,7 +336,7 @@ final class SnapshotFetcher {
     private void onDisk(DiskTask task) {
         long id = requestId;
         diskTasks++;
-        parts.snapshotLoop().execute(() -> {
+        resources.loops().snapshots.execute(() -> {
             try {
                 task.run();
             } catch (StorageFullException e) {

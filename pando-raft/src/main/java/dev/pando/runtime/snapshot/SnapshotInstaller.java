@@ -21,7 +21,7 @@ public final class SnapshotInstaller {
     private final NodeMonitor monitor;
     private final CorruptionListener corruption;
     private final SnapshotListener listener;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final Applier applier;
 
     /** The member that served the most recently fetched snapshot. */
@@ -38,7 +38,7 @@ public final class SnapshotInstaller {
 
     public SnapshotInstaller(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             CorruptionListener corruption,
             SnapshotListener listener,
@@ -47,13 +47,13 @@ public final class SnapshotInstaller {
         this.monitor = monitor;
         this.corruption = corruption;
         this.listener = listener;
-        this.parts = parts;
+        this.resources = resources;
         this.applier = applier;
     }
 
     /** Loads the current snapshot, if there is one. Called when the member starts. */
     public void resume() {
-        if (parts.store().snapshots().current() != null) {
+        if (resources.store().snapshots().current() != null) {
             applier.hold();
             load();
         }
@@ -98,9 +98,9 @@ public final class SnapshotInstaller {
 
     private void load() {
         loading++;
-        parts.snapshotLoop().execute(() -> {
+        resources.loops().snapshots.execute(() -> {
             try {
-                AppliedState state = AppliedState.ofSnapshot(parts.store().snapshots());
+                AppliedState state = AppliedState.ofSnapshot(resources.store().snapshots());
                 node.loop().execute(() -> loaded(state));
             } catch (IOException e) {
                 corruption.found(e, () -> {

@@ -19,10 +19,10 @@ public final class SnapshotRouter {
     private final SnapshotServer server;
 
     public SnapshotRouter(
-            NodeContext node, NodeResources parts, CorruptionListener corruption, SnapshotListener listener) {
+            NodeContext node, NodeResources resources, CorruptionListener corruption, SnapshotListener listener) {
         this.node = node;
-        this.fetch = new SnapshotFetcher(node, parts, listener);
-        this.server = new SnapshotServer(node, parts, corruption);
+        this.fetch = new SnapshotFetcher(node, resources, listener);
+        this.server = new SnapshotServer(node, resources, corruption);
     }
 
     public void fetch(Ready.Fetch wanted) {

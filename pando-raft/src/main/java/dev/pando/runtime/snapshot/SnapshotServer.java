@@ -37,7 +37,7 @@ final class SnapshotServer {
 
     private final NodeContext node;
     private final CorruptionListener corruption;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final long bytesPerSecond;
     private final Map<MemberId, Served> served = new TreeMap<>();
     private long now;
@@ -72,11 +72,11 @@ final class SnapshotServer {
     /** The part of a read request that has not been served yet. */
     private record PendingRead(long requestId, long position, int bytes, Consumer<Packet> reply) {}
 
-    SnapshotServer(NodeContext node, NodeResources parts, CorruptionListener corruption) {
+    SnapshotServer(NodeContext node, NodeResources resources, CorruptionListener corruption) {
         this.node = node;
         this.corruption = corruption;
-        this.parts = parts;
-        this.bytesPerSecond = parts.snapshotBytesPerSecond();
+        this.resources = resources;
+        this.bytesPerSecond = resources.config().options().snapshotBytesPerSecond();
     }
 
     void query(MemberId from, Packet.SnapshotQuery query, Consumer<Packet> reply) {
@@ -87,13 +87,13 @@ final class SnapshotServer {
             return;
         }
         end(from);
-        if (parts.store().snapshots().isDamaged()) {
+        if (resources.store().snapshots().isDamaged()) {
             corruption.isSnapshotWanted();
             reply.accept(refused(query.requestId(), "This member's snapshot is corrupt."));
             return;
         }
         onReader(() -> {
-            SnapshotStore.Reader reader = parts.store().snapshots().open();
+            SnapshotStore.Reader reader = resources.store().snapshots().open();
             node.loop().execute(() -> opened(from, query, reader, reply));
         });
     }
@@ -261,7 +261,7 @@ final class SnapshotServer {
     }
 
     private int chunkBytes() {
-        double timeoutSeconds = node.electionTimeoutNanos() / 1e9;
+        double timeoutSeconds = node.config().electionTimeoutNanos() / 1e9;
         return (int) Math.max(
                 MIN_CHUNK_BYTES,
                 Math.min(Packet.SnapshotRead.MAX_BYTES, bytesPerSecond * timeoutSeconds / CHUNKS_PER_TIMEOUT));
@@ -285,7 +285,7 @@ final class SnapshotServer {
     }
 
     private long idleTimeoutTicks() {
-        return (long) IDLE_ELECTION_TIMEOUTS * node.electionTicks();
+        return (long) IDLE_ELECTION_TIMEOUTS * node.config().electionTicks();
     }
 
     private static Packet refused(long requestId, String detail) {
@@ -298,7 +298,7 @@ final class SnapshotServer {
     }
 
     private void onReader(DiskTask task) {
-        parts.readerLoop().execute(() -> {
+        resources.loops().reader.execute(() -> {
             try {
                 task.run();
             } catch (IOException e) {

@@ -38,7 +38,7 @@ public final class SnapshotScheduler {
 
     private final NodeContext node;
     private final LogCompactor compactor;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final SnapshotStore store;
 
     /** The log bytes applied since the current snapshot. The next two fields also count from that snapshot. */
@@ -60,12 +60,12 @@ public final class SnapshotScheduler {
     /** The minimum index of a snapshot that was requested regardless of the policy; -1 if none was. */
     private long wantedUpTo = -1;
 
-    SnapshotScheduler(NodeContext node, NodeResources parts, LogCompactor compactor) {
+    SnapshotScheduler(NodeContext node, NodeResources resources, LogCompactor compactor) {
         this.node = node;
         this.compactor = compactor;
-        this.parts = parts;
-        this.store = parts.store().snapshots();
-        this.sinceNanos = parts.machinesLoop().nanoTime();
+        this.resources = resources;
+        this.store = resources.store().snapshots();
+        this.sinceNanos = resources.loops().machines.nanoTime();
     }
 
     /** A snapshot whose content is already on disk and that waits to be made current. */
@@ -96,7 +96,7 @@ public final class SnapshotScheduler {
         logBytes = 0;
         entries = 0;
         notBeforeBytes = 0;
-        sinceNanos = parts.machinesLoop().nanoTime();
+        sinceNanos = resources.loops().machines.nanoTime();
         try (SnapshotStore.Reader reader = store.open()) {
             if (reader == null) {
                 return new Loaded(AppliedState.beginning(), new ResultCache());
@@ -184,10 +184,10 @@ public final class SnapshotScheduler {
                 logBytes,
                 entries,
                 current == null ? 0 : current.fileBytes(),
-                java.time.Duration.ofNanos(parts.machinesLoop().nanoTime() - sinceNanos));
+                java.time.Duration.ofNanos(resources.loops().machines.nanoTime() - sinceNanos));
         inProgress = true;
         try {
-            if (!isWanted && !parts.compactionPolicy().isDue(situation)) {
+            if (!isWanted && !resources.config().options().compaction().isDue(situation)) {
                 inProgress = false;
                 return;
             }
@@ -198,7 +198,7 @@ public final class SnapshotScheduler {
     }
 
     private boolean isTooSoon() {
-        return logBytes < notBeforeBytes && parts.machinesLoop().nanoTime() - retryAtNanos < 0;
+        return logBytes < notBeforeBytes && resources.loops().machines.nanoTime() - retryAtNanos < 0;
     }
 
     private void take(AppliedState state, ResultCache results, Collection<HostedMachine<?, ?>> machines)
@@ -227,11 +227,11 @@ public final class SnapshotScheduler {
             taking = new Written(writeHere(point, sessions, kept, machines));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        done.whenComplete((nothing, failure) -> parts.machinesLoop().execute(() -> {
+        done.whenComplete((nothing, failure) -> resources.loops().machines.execute(() -> {
             if (failure == null) {
                 logBytes = Math.max(0, logBytes - takenBytes); // negative if a snapshot was installed meanwhile
                 entries = Math.max(0, entries - takenEntries);
-                sinceNanos = parts.machinesLoop().nanoTime();
+                sinceNanos = resources.loops().machines.nanoTime();
             }
             ended(failure);
         }));
@@ -268,7 +268,7 @@ public final class SnapshotScheduler {
             return;
         }
         notBeforeBytes = logBytes + logBytes / 4;
-        retryAtNanos = parts.machinesLoop().nanoTime() + RETRY_DELAY_NANOS;
+        retryAtNanos = resources.loops().machines.nanoTime() + RETRY_DELAY_NANOS;
         if (failure instanceof IOException storage && !(failure instanceof StorageFullException)) {
             node.loop().execute(() -> node.storageFailed(storage));
         } else {

@@ -60,7 +60,7 @@ public final class StateMachineRunner implements CommandResultSource {
     private final NodeMonitor monitor;
     private final CorruptionListener corruption;
     private final BiConsumer<Long, Packet> toClient;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final EventLoop loop;
 
     /**
@@ -123,7 +123,7 @@ public final class StateMachineRunner implements CommandResultSource {
 
     public StateMachineRunner(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             CorruptionListener corruption,
             LogCompactor compactor,
@@ -132,12 +132,12 @@ public final class StateMachineRunner implements CommandResultSource {
         this.monitor = monitor;
         this.corruption = corruption;
         this.toClient = toClient;
-        this.parts = parts;
-        this.loop = parts.machinesLoop();
+        this.resources = resources;
+        this.loop = resources.loops().machines;
         this.entries = new EntryDispatcher(
-                loop, parts.store(), (failure, again) -> corruption.found(failure, again), broken -> node.log()
+                loop, resources.store(), (failure, again) -> corruption.found(failure, again), broken -> node.log()
                         .say(Level.WARN, broken, "Failed to deliver entries to the state machines."));
-        this.snapshots = new SnapshotScheduler(node, parts, compactor);
+        this.snapshots = new SnapshotScheduler(node, resources, compactor);
         this.clients =
                 new ClientResultSender(packet -> node.loop().execute(() -> toClient.accept(packet.session(), packet)));
     }
@@ -217,7 +217,7 @@ public final class StateMachineRunner implements CommandResultSource {
         host(SkipRegistry.TYPE.id(), new HostedMachine<>(SkipRegistry.TYPE, skips));
         SnapshotScheduler.Loaded loaded;
         try {
-            for (RegisteredMachine<?, ?> spec : parts.machines()) {
+            for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
                 host(spec.type().id(), hosted(spec));
             }
             loaded = snapshots.load(machines.values());
@@ -482,7 +482,7 @@ public final class StateMachineRunner implements CommandResultSource {
     }
 
     private void callbacks(Runnable task) {
-        parts.callbackLoop().executeHere(task);
+        resources.loops().callbacks.executeHere(task);
     }
 
     /**
@@ -663,7 +663,7 @@ public final class StateMachineRunner implements CommandResultSource {
         }
         RaftException ended = new ClosedException("The member has stopped.", reason);
         // Not on the calling thread: application callbacks may be slow, and the member is about to stop.
-        parts.callbackLoop().execute(() -> reads.forEach(read -> read.completeExceptionally(ended)));
+        resources.loops().callbacks.execute(() -> reads.forEach(read -> read.completeExceptionally(ended)));
         loop.execute(() -> {
             feed = null;
             drained(waiting).forEach(waiter -> waiter.failed().accept(ended));

@@ -164,16 +164,16 @@ final class AsyncLogWriterTest {
     void whatRoomThereIsIsUsedAtOnceInGrowingPieces() {
         submit(1, 41);
         runUntil(SECOND / 10);
-        assertThat(writer.lackOfRoom()).isNotNull();
+        assertThat(writer.diskFull()).isNotNull();
         store.room = 20;
         runUntil(SECOND);
         assertThat(store.written()).containsExactly(1, 1, 2, 4, 8, 1, 1, 2);
-        assertThat(writer.lackOfRoom()).isNotNull();
+        assertThat(writer.diskFull()).isNotNull();
 
         store.room = 1_000;
         runUntil(20 * SECOND);
         assertThat(store.written()).containsExactly(1, 1, 2, 4, 8, 5);
-        assertThat(writer.lackOfRoom()).isNull();
+        assertThat(writer.diskFull()).isNull();
     }
 
     @Test
@@ -197,7 +197,7 @@ final class AsyncLogWriterTest {
         runUntil(10 * SECOND);
         assertThat(store.writes).containsExactly(List.of(new Ready.Persist(later, 0, List.of(), 0)), List.of(restart));
         assertThat(persisted).contains(new Event.Persisted(later, 101, 3));
-        assertThat(writer.lackOfRoom()).isNull();
+        assertThat(writer.diskFull()).isNull();
     }
 
     /** Somebody else may fill the disk before more is written. */

@@ -202,7 +202,7 @@ public final class Machine {
         RaftOptions options = options(admission);
         MemberBootstrap.Started started;
         try {
-            started = new MemberBootstrap(begun, options).up(intent, address(), admission.via());
+            started = new MemberBootstrap(begun, options).start(intent, address(), admission.via());
         } catch (RaftException e) {
             if (!disk.isDead()) {
                 disk.kill();

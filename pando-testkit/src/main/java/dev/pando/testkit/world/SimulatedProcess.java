@@ -88,7 +88,7 @@ final class SimulatedProcess implements Environment {
     }
 
     @Override
-    public CoreObserver witness() {
+    public CoreObserver observer() {
         return witness;
     }
 

@@ -57,7 +57,7 @@ final class CountedCluster {
                 .compaction(CompactionPolicy.never())
                 .machine(Counter.TYPE, Counter::new);
         MemberBootstrap.Started started =
-                new MemberBootstrap(new Host(number), options).up(intent, address(number), via);
+                new MemberBootstrap(new Host(number), options).start(intent, address(number), via);
         runUntil(() -> started.ready().isDone());
         started.ready().join();
         return started.member();

@@ -1,0 +1,122 @@
+package dev.pando.runtime.bootstrap;
+
+import dev.pando.InvalidDataException;
+import dev.pando.RaftOptions;
+import dev.pando.core.StoredLog;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import dev.pando.runtime.env.Environment;
+import dev.pando.storage.LogStore;
+import dev.pando.storage.directory.Admission;
+import dev.pando.storage.directory.DataDirectory;
+import dev.pando.storage.directory.Identity;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides who a starting member is: it creates a new identity, or checks that the stored one may still be used. Runs on
+ * the thread that starts the member.
+ */
+final class IdentityResolver {
+    private final Environment environment;
+    private final RaftOptions options;
+
+    IdentityResolver(Environment environment, RaftOptions options) {
+        this.environment = environment;
+        this.options = options;
+    }
+
+    /** Returns the member's identity: a new one, already synced, or the stored one updated with the current options. */
+    Identity identify(DataDirectory directory, Intent intent, String advertised, List<String> via) throws IOException {
+        Identity found = directory.identity().orElse(null);
+        if (found == null) {
+            return createIdentity(directory, intent, advertised, via);
+        }
+        if (found.state() == Identity.State.REMOVED) {
+            throw new InvalidDataException("Member " + found.member()
+                    + " was removed from its cluster, or left it; its data in " + directory.path()
+                    + " can't be used again. Join as a new member with an empty data directory.");
+        }
+        if (found.state() == Identity.State.RESTORING) {
+            throw new InvalidDataException("Restoring a backup into " + directory.path()
+                    + " did not finish. Empty the directory, and restore the backup again.");
+        }
+        if (found.state() == Identity.State.LACKING) {
+            throw new InvalidDataException("The data of member " + found.member() + " in " + directory.path()
+                    + " lacks entries that it had acknowledged: it was restored from an earlier copy, or"
+                    + " its disk lost them. Replace this member by joining as a new member with an empty"
+                    + " data directory.");
+        }
+        boolean joinsAgain = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
+        return found.withAdvertised(advertised)
+                .withAdmission(joinsAgain ? admission(via, found.admission()) : found.admission());
+    }
+
+    private Identity createIdentity(DataDirectory directory, Intent intent, String advertised, List<String> via)
+            throws IOException {
+        MemberId id = new MemberId(environment.random(), environment.random());
+        Identity identity =
+                switch (intent) {
+                    case RESUME ->
+                        throw new InvalidDataException("There is no member in " + directory.path()
+                                + ": nothing to resume. Check that the right disk is mounted. Use start to"
+                                + " create a new cluster, or join to enter an existing one.");
+                    case START ->
+                        new Identity(
+                                id,
+                                new ClusterId(environment.random(), environment.random()),
+                                Identity.State.FOUNDING,
+                                advertised,
+                                Admission.NONE);
+                    case JOIN ->
+                        new Identity(
+                                id,
+                                ClusterId.UNKNOWN,
+                                Identity.State.JOINING,
+                                advertised,
+                                admission(via, Admission.NONE));
+                };
+        directory.save(identity);
+        return identity;
+    }
+
+    /** Keeps the options of the earlier join attempt unless the current options override them. */
+    private Admission admission(List<String> via, Admission before) {
+        MemberId replaced = options.replaces();
+        return new Admission(
+                via, options.isReadReplica() || before.isReplica(), replaced == null ? before.replaced() : replaced);
+    }
+
+    /**
+     * Whether the member must still request to join. It keeps requesting until it appears as a voter in any
+     * configuration in its log, or as a read replica in a committed one, because the entry that admitted it may have
+     * been overwritten. A member that got that far never rejoins automatically after it is removed.
+     */
+    static boolean isJoining(Identity identity, LogStore store) {
+        StoredLog log = store.recoveredLog();
+        boolean wasThere = log.configurations().stream()
+                .anyMatch(c -> c.configuration().isVoter(identity.member())
+                        || (c.configuration().isReplica(identity.member()) && c.index() <= log.commitIndex()));
+        return identity.state() == Identity.State.JOINING
+                || (identity.state() == Identity.State.ESTABLISHED
+                        && !identity.admission().via().isEmpty()
+                        && !wasThere);
+    }
+
+    /** Returns the member's address in its latest configuration if it has since moved; otherwise null. */
+    static @Nullable String formerAddress(Identity identity, LogStore store) {
+        List<StoredLog.ConfigurationAt> known = store.recoveredLog().configurations();
+        if (known.isEmpty()) {
+            return null;
+        }
+        return known.get(known.size() - 1)
+                .configuration()
+                .server(identity.member())
+                .map(Server::address)
+                .filter(address -> !address.equals(identity.advertised()))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,73 @@
+package dev.pando.runtime.context;
+
+import dev.pando.RaftOptions;
+import dev.pando.core.CoreOptions;
+import dev.pando.runtime.env.Environment;
+import java.time.Duration;
+
+/**
+ * A node's settings: the member's options, converted to the units and limits that the runtime uses. Immutable.
+ *
+ * @param core the Raft core's timing and limits
+ * @param highestLevel the highest protocol level that the member supports, capped by {@code maxProtocolLevel}
+ */
+public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel) {
+    /** The id of the only Raft group that a member runs. */
+    public static final long GROUP = 0;
+
+    /** Ticks per election timeout. The heartbeat interval is a tenth of the election timeout. */
+    private static final int ELECTION_TICKS = 20;
+
+    public static NodeConfig from(RaftOptions options, Environment environment) {
+        CoreOptions bounds = environment.bounds();
+        CoreOptions core = new CoreOptions(
+                Math.max(1, options.electionTimeoutMs() / ELECTION_TICKS),
+                ELECTION_TICKS,
+                ELECTION_TICKS / 10,
+                bounds.maxAppendBytes(),
+                bounds.maxInflightMessages(),
+                bounds.maxInflightBytes(),
+                bounds.maxUncommittedBytes(),
+                bounds.cacheBytes(),
+                bounds.preVote());
+        int known = environment.highestLevel();
+        int cap = options.maxProtocolLevel();
+        return new NodeConfig(options, core, cap == 0 ? known : Math.min(known, cap));
+    }
+
+    public int maxEntryBytes() {
+        return options.maxEntryBytes();
+    }
+
+    public int electionTicks() {
+        return core.electionTicks();
+    }
+
+    /** The election timeout, rounded to whole ticks. */
+    public int electionTimeoutMs() {
+        return core.electionTicks() * core.tickMs();
+    }
+
+    public long electionTimeoutNanos() {
+        return electionTimeoutMs() * 1_000_000L;
+    }
+
+    public long appendTimeoutMs() {
+        return options.appendTimeout().toMillis();
+    }
+
+    public long joinTimeoutMs() {
+        return options.joinTimeout().toMillis();
+    }
+
+    /** How long a leader waits before it removes an unresponsive member; 0 for never. */
+    public long removeUnresponsiveMs() {
+        Duration after = options.removeSilentAfter();
+        return after == null ? 0 : Math.max(after.toMillis(), 10L * options.electionTimeoutMs());
+    }
+
+    /** How fast stored data is scanned for corruption; 0 to disable scrubbing. */
+    public long scrubBytesPerSecond() {
+        return options.isEphemeral() ? 0 : options.scrubBytesPerSecond();
+    }
+}

@@ -1,0 +1,125 @@
+package dev.pando.runtime.node;
+
+import dev.pando.InvalidDataException;
+import dev.pando.core.Event;
+import dev.pando.core.RaftCore;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.IdentityStore;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.CoreObserver;
+import dev.pando.runtime.snapshot.AppliedState;
+import dev.pando.runtime.snapshot.SnapshotListener;
+import java.util.List;
+
+/**
+ * Passes durable writes, committed entries and installed snapshots to the components that consume them. The order of
+ * the calls matters. Runs on the node's event loop.
+ */
+final class CommitPipeline implements SnapshotListener {
+    private final NodeContext node;
+    private final IdentityStore identity;
+    private final CoreObserver observer;
+    private final NodeComponents components;
+
+    CommitPipeline(NodeContext node, NodeResources resources, NodeComponents components) {
+        this.node = node;
+        this.identity = resources.identity();
+        this.observer = resources.environment().observer();
+        this.components = components;
+    }
+
+    void persisted(Event event) {
+        if (node.isStopped()) {
+            return;
+        }
+        RaftCore core = node.core();
+        node.step(event);
+        components.installer.proceed();
+        components.compactor.proceed();
+        components.applier.readAhead();
+        if (core.durableIndex() > 0) {
+            identity.established(node.configuration().contains(node.self()));
+        }
+        components.dispatcher.durable(core.durableIndex());
+        if (components.machines != null) {
+            components.machines.durable(core.durableIndex());
+        }
+    }
+
+    void applied(List<LogEntry> entries) {
+        RaftCore core = node.core();
+        observer.applies(core, entries);
+        for (EntryRun run : Entries.runsOf(entries)) {
+            components.sessions.apply(run);
+        }
+        components.monitor.metrics().applied(entries);
+        components.statusPublisher.progressed();
+        if (components.machines == null) {
+            checkNoCommands(entries);
+            components.dispatcher.applied(entries, core.durableIndex());
+            components.memberSession.applied(entries);
+        } else {
+            components.memberSession.applied(entries); // register result waiters before the commands are applied
+            components.machines.applied(entries, core.durableIndex());
+            components.dispatcher.applied(entries, core.durableIndex());
+        }
+        components.appends.applied(entries);
+        for (EntryRun run : Entries.runsOf(entries)) {
+            LogEntry entry = run.first();
+            if (entry.kind() == EntryKind.CONFIG) {
+                components.lifecycle.applied(entry.index(), Configuration.decode(entry.payload()));
+            }
+        }
+    }
+
+    private void checkNoCommands(List<LogEntry> entries) {
+        for (EntryRun run : Entries.runsOf(entries)) {
+            LogEntry entry = run.first();
+            if (entry.machine() != 0) {
+                node.fail(new InvalidDataException("Entry " + entry.index()
+                        + " is a state machine command, but this member was started without state machines."
+                        + " Register the cluster's state machines with RaftOptions.machine, then resume the member."));
+                return;
+            }
+        }
+    }
+
+    @Override
+    public void compacted(long base) {
+        node.step(new Event.Compacted(base));
+        components.installer.compacted(base);
+    }
+
+    @Override
+    public void fetched(MemberId from, SnapshotPoint point) {
+        observer.fetched(node.core(), from);
+        components.installer.fetched(from);
+        node.step(new Event.SnapshotFetched(point));
+    }
+
+    @Override
+    public void installed(AppliedState state) {
+        SnapshotPoint point = state.point();
+        observer.installs(node.core(), point);
+        components.sessions.become(state.sessions());
+        components.dispatcher.installed(point.index());
+        if (components.machines != null) {
+            components.machines.installed(point.index());
+        }
+        components.memberSession.installed(components.sessions);
+        components.lifecycle.applied(
+                point.configuration().index(), point.configuration().configuration());
+    }
+
+    @Override
+    public void roomMade() {
+        components.writer.spaceFreed();
+    }
+}

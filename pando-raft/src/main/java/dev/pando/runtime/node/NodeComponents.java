@@ -1,0 +1,131 @@
+package dev.pando.runtime.node;
+
+import dev.pando.runtime.append.AppendRouter;
+import dev.pando.runtime.append.MemberSession;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.leadership.LeaderPriorityMonitor;
+import dev.pando.runtime.leadership.StalledLeaderMonitor;
+import dev.pando.runtime.log.Applier;
+import dev.pando.runtime.log.AsyncLogWriter;
+import dev.pando.runtime.log.EntryDispatcher;
+import dev.pando.runtime.membership.AddressUpdater;
+import dev.pando.runtime.membership.ConfigChangeQueue;
+import dev.pando.runtime.membership.MembershipLifecycle;
+import dev.pando.runtime.membership.UnresponsiveMemberRemover;
+import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.peer.IncarnationRegistry;
+import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.runtime.peer.PeerDialer;
+import dev.pando.runtime.peer.ProtocolLevelManager;
+import dev.pando.runtime.repair.RepairCoordinator;
+import dev.pando.runtime.session.SessionTable;
+import dev.pando.runtime.snapshot.LogCompactor;
+import dev.pando.runtime.snapshot.SnapshotInstaller;
+import dev.pando.runtime.snapshot.SnapshotRouter;
+import dev.pando.runtime.statemachine.StateMachineRunner;
+import dev.pando.storage.LogStore;
+import dev.pando.transport.Packet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates a node's components and connects each to its collaborators. Components outside this package never see this
+ * class; the public fields serve the in-process API and the bootstrap. Each component states which threads may use it.
+ */
+public final class NodeComponents {
+    /** A learner is removed after it makes no progress for this many join timeouts. */
+    private static final long LEARNERS_JOIN_TIMEOUTS = 10;
+
+    public final SessionTable sessions = new SessionTable();
+    public final MachineRegistry registry;
+    public final NodeMonitor monitor;
+    public final EntryDispatcher dispatcher;
+    public final RepairCoordinator repairCoordinator;
+    public final MemberSession memberSession;
+    public final LeaderRequestRouter requests;
+    public final MembershipLifecycle lifecycle;
+    public final LogCompactor compactor;
+    public final StatusPublisher statusPublisher;
+
+    /** Null if no state machines are registered, and the application uses the log directly. */
+    public final @Nullable StateMachineRunner machines;
+
+    final IncarnationRegistry incarnations = new IncarnationRegistry();
+    final AsyncLogWriter writer;
+    final Applier applier;
+    final PeerConnections peers;
+    final PeerDialer dialer;
+    final ProtocolLevelManager level;
+    final LeaderPriorityMonitor priorityMonitor;
+    final StalledLeaderMonitor stalledLeader;
+    final ConfigChangeQueue configChanges;
+    final UnresponsiveMemberRemover unresponsiveMembers;
+    final AddressUpdater addressUpdater;
+    final AppendRouter appends;
+    final SnapshotRouter snapshots;
+    final SnapshotInstaller installer;
+    final PacketRouter packetRouter;
+    final StateChangeNotifier stateChanges;
+
+    NodeComponents(RaftNode node, NodeResources resources) {
+        NodeConfig config = resources.config();
+        MemberLoops loops = resources.loops();
+        LogStore store = resources.store();
+        CommitPipeline pipeline = new CommitPipeline(node, resources, this);
+        registry = new MachineRegistry(config.options().machines());
+        monitor = new NodeMonitor(node, resources);
+        dispatcher = new EntryDispatcher(loops.callbacks, store, loops::readFailed, loops::callbackFailed);
+        writer = new AsyncLogWriter(
+                loops.node,
+                loops.writer,
+                store,
+                config.core().maxUncommittedBytes() + config.core().maxInflightBytes(),
+                monitor.writeTimes(),
+                resources.environment().observer()::wrote,
+                pipeline::persisted,
+                node::send,
+                node::storageFailed);
+        peers = new PeerConnections(new PeerWiring(node, resources), incarnations);
+        level = new ProtocolLevelManager(node, peers, config.highestLevel());
+        dialer = new PeerDialer(node, resources, level);
+        repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);
+        applier = new Applier(
+                loops.node,
+                loops.reader,
+                store,
+                node.core()::durableIndex,
+                pipeline::applied,
+                repairCoordinator::found);
+        priorityMonitor = new LeaderPriorityMonitor(node, peers);
+        stalledLeader = new StalledLeaderMonitor(node);
+        memberSession = new MemberSession(loops.node, new MemberSessionRoute(node, resources), config.electionTicks());
+        requests = new LeaderRequestRouter(node, this);
+        configChanges = new ConfigChangeQueue(node, level, incarnations, dialer);
+        unresponsiveMembers = new UnresponsiveMemberRemover(
+                node, configChanges, config.removeUnresponsiveMs(), LEARNERS_JOIN_TIMEOUTS * config.joinTimeoutMs());
+        lifecycle = new MembershipLifecycle(node, resources, memberSession, requests, peers, level, dialer);
+        addressUpdater = new AddressUpdater(node, lifecycle, level, requests);
+        compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline);
+        machines = config.options().machines().isEmpty()
+                ? null
+                : new StateMachineRunner(node, resources, monitor, repairCoordinator, compactor, this::toClient);
+        appends = new AppendRouter(node, sessions, memberSession, registry, machines);
+        statusPublisher = new StatusPublisher(node, this, loops.callbacks);
+        snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline);
+        installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
+        packetRouter = new PacketRouter(node, resources, this);
+        stateChanges = new StateChangeNotifier(node, this);
+    }
+
+    // Late binding, for components that are created before the one that they call.
+
+    private @Nullable StateMachineRunner machines() {
+        return machines;
+    }
+
+    private void toClient(long session, Packet packet) {
+        appends.toClient(session, packet);
+    }
+}
