@@ -13,16 +13,13 @@ final class MachineMutants {
                     "s18-machines-begin-empty",
                     "Machines that begin from a snapshot begin with nothing.",
                     RAFT.edit(
-                            "runtime/statemachine/SnapshotScheduler",
+                            "runtime/statemachine/HostedMachines",
                             "machine.machine().restore(content);",
                             "content.skip(0);")),
             Mutant.of(
                     "s19-read-before-it-was-carried-out",
                     "A read is answered when its index is committed, carried out here or not.",
-                    RAFT.edit(
-                            "runtime/statemachine/StateMachineRunner",
-                            "} else if (now != null && now.index() >= needed) {",
-                            "} else if (now != null) {")),
+                    RAFT.edit("runtime/statemachine/MachineReader", "waiters.await(readIndex,", "waiters.await(0,")),
             Mutant.of(
                     "s19-read-does-not-ask-the-leader",
                     "A linearizable read is answered at what this member knows to be committed.",
@@ -40,6 +37,6 @@ final class MachineMutants {
                     "Whoever sends a command again after a snapshot gets no result.",
                     RAFT.edit(
                             "runtime/statemachine/SnapshotScheduler",
-                            "List<ResultCache.Result> kept = results.all();",
-                            "List<ResultCache.Result> kept = List.of();")));
+                            "List<ResultCache.Result> results = machines.results().all();",
+                            "List<ResultCache.Result> results = List.of();")));
 }

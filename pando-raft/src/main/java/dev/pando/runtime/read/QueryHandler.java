@@ -66,7 +66,7 @@ public final class QueryHandler {
                 connection.send(node.group(), new Packet.QueryReply(query.requestId(), found));
             }
         }));
-        machines.readEncoded(query.machine(), query.query(), index, result);
+        machines.reader().readEncoded(query.machine(), query.query(), index, result);
     }
 
     private void refuse(Connection connection, Packet.Query query, Packet.Refusal refusal) {

@@ -1,12 +1,14 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.runtime.session.ResultCache;
+import dev.pando.MachineHaltedException;
+import dev.pando.runtime.context.Rejections;
+import dev.pando.runtime.session.Session;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Sends command results to the clients connected to this member as the state machines apply their commands. Consecutive
@@ -18,7 +20,10 @@ final class ClientResultSender {
     /** The placeholder for a result that is too large to send or is no longer cached. */
     private static final byte[] UNAVAILABLE = {};
 
-    private final Consumer<Packet.CommandResults> send;
+    private final HostedMachines machines;
+    private final HaltController halts;
+    private final AppliedIndexWaiters waiters;
+    private final BiConsumer<Long, Packet> send;
 
     /** The sessions of clients connected to this member, each with its unsent results. */
     private final Map<Long, Batch> watched = new TreeMap<>();
@@ -38,20 +43,34 @@ final class ClientResultSender {
     }
 
     /** @param send sends a packet to the client that owns the session */
-    ClientResultSender(Consumer<Packet.CommandResults> send) {
+    ClientResultSender(
+            HostedMachines machines, HaltController halts, AppliedIndexWaiters waiters, BiConsumer<Long, Packet> send) {
+        this.machines = machines;
+        this.halts = halts;
+        this.waiters = waiters;
         this.send = send;
     }
 
     void watch(long session) {
         watched.computeIfAbsent(session, s -> new Batch());
+        MachineHaltedException halted = halts.reason();
+        if (halted != null) {
+            reject(session, halted);
+        }
     }
 
     void unwatch(long session) {
         watched.remove(session);
     }
 
-    List<Long> sessions() {
-        return List.copyOf(watched.keySet());
+    /** Sends the queued results, and then reports the halt to every client. */
+    void halted(MachineHaltedException halted) {
+        flush();
+        watched.keySet().forEach(session -> reject(session, halted));
+    }
+
+    private void reject(long session, MachineHaltedException halted) {
+        send.accept(session, new Packet.AppendRefused(session, 0, Rejections.refusal(halted), 0));
     }
 
     /** Queues a result. It is sent by the next {@link #flush} at the latest. */
@@ -62,14 +81,24 @@ final class ClientResultSender {
         }
     }
 
-    /** Immediately resends the cached results of commands that were applied earlier. */
-    void resend(long session, long firstSequence, long lastSequence, ResultCache results) {
+    /** Resends the cached results of those committed commands that were applied earlier. */
+    void resend(long session, Session.Run committed) {
+        long lastIndex = Math.min(waiters.highestApplied(), committed.firstIndex() + committed.count() - 1);
+        if (machines.isStopped() || lastIndex < committed.firstIndex()) {
+            return;
+        }
+        long lastSequence = committed.firstSequence() + lastIndex - committed.firstIndex();
+        // Rebuilt state machines do not resend results during replay, so wait for the replay and send them here.
+        waiters.await(lastIndex, () -> sendCached(session, committed.firstSequence(), lastSequence), failure -> {});
+    }
+
+    private void sendCached(long session, long firstSequence, long lastSequence) {
         Batch batch = watched.get(session);
         if (batch == null) {
             return;
         }
         for (long sequence = firstSequence; sequence <= lastSequence; sequence++) {
-            byte[] outcome = results.find(session, sequence);
+            byte[] outcome = machines.results().find(session, sequence);
             addToBatch(session, batch, sequence, outcome == null ? UNAVAILABLE : outcome);
         }
         flush(session, batch);
@@ -93,7 +122,7 @@ final class ClientResultSender {
 
     private void flush(long session, Batch batch) {
         if (!batch.outcomes.isEmpty()) {
-            send.accept(new Packet.CommandResults(session, batch.firstSequence, batch.outcomes));
+            send.accept(session, new Packet.CommandResults(session, batch.firstSequence, batch.outcomes));
             batch.outcomes = new ArrayList<>();
             batch.bytes = 0;
         }

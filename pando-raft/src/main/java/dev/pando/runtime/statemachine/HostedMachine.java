@@ -37,22 +37,22 @@ final class HostedMachine<C, R> {
     /**
      * Decodes and applies the command in an entry. Any exception comes from the state machine or its codec.
      *
-     * @param alike an entry with the same term and timestamp
+     * @param first the first entry of the command's run, which has the same term and timestamp
      * @param payload the payload of the entry at {@code index}
      */
-    CommandOutcome<R> apply(long index, LogEntry alike, ByteBuffer payload) {
+    CommandOutcome<R> apply(long index, LogEntry first, ByteBuffer payload) {
         C command = type.commands().decode(payload);
         try {
-            return outcome(machine.apply(context.of(index, alike), command));
+            return outcome(machine.apply(context.of(index, first), command));
         } catch (CommandRejectedException e) {
             return new CommandOutcome<>(null, String.valueOf(e.getMessage()));
         }
     }
 
     private CommandOutcome<R> outcome(R result) {
-        CommandOutcome<R> before = last;
-        if (before != null && before.value() == result) {
-            return before;
+        CommandOutcome<R> previous = last;
+        if (previous != null && previous.value() == result) {
+            return previous;
         }
         CommandOutcome<R> outcome =
                 new CommandOutcome<>(Objects.requireNonNull(result, "The state machine returned a null result."), null);
@@ -66,6 +66,17 @@ final class HostedMachine<C, R> {
         return type.results().encode(Objects.requireNonNull(result, "The state machine returned a null result."));
     }
 
+    static void rethrowFatal(Throwable failure) {
+        if (isFatal(failure)) {
+            throw (VirtualMachineError) failure;
+        }
+    }
+
+    /** Returns whether a failure affects the whole JVM rather than one state machine. */
+    static boolean isFatal(Throwable failure) {
+        return failure instanceof VirtualMachineError && !(failure instanceof StackOverflowError);
+    }
+
     /** The context passed with a command. One instance is reused for all commands. */
     private static final class Context implements CommandContext {
         private long index;
@@ -73,10 +84,10 @@ final class HostedMachine<C, R> {
         private long timeMs;
         private @Nullable RandomGenerator random;
 
-        Context of(long next, LogEntry alike) {
+        Context of(long next, LogEntry first) {
             index = next;
-            term = alike.term();
-            timeMs = alike.timeMs();
+            term = first.term();
+            timeMs = first.timeMs();
             random = null;
             return this;
         }

@@ -17,7 +17,8 @@ import java.util.TreeSet;
 /**
  * A built-in state machine that records which commands an operator has skipped. It runs on every member that has state
  * machines. Its command is the index of the command to skip. That skip request comes later in the log than the failed
- * command, so {@link StateMachineRunner} scans ahead for it while the state machines are halted.
+ * command, so {@link HaltController} scans ahead for it while the state machines are halted. Runs on the state machine
+ * loop.
  */
 public final class SkipRegistry implements StateMachine<Long, String> {
     public static final MachineType<Long, String> TYPE = MachineRegistry.SKIP_COMMANDS;
@@ -64,8 +65,8 @@ public final class SkipRegistry implements StateMachine<Long, String> {
 
     @Override
     public Optional<View> view() {
-        TreeSet<Long> now = new TreeSet<>(skipped);
-        return Optional.of(out -> write(now, out));
+        SortedSet<Long> copy = skipped();
+        return Optional.of(out -> write(copy, out));
     }
 
     @Override

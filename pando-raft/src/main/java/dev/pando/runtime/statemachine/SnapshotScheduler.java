@@ -1,11 +1,11 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.CompactionPolicy;
-import dev.pando.InvalidDataException;
+import dev.pando.MachinesStatus;
 import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.EntryRun;
-import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.session.ResultCache;
@@ -14,32 +14,34 @@ import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.SnapshotStore;
-import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
 import java.io.IOException;
-import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Takes snapshots of the state machines when one is due, and restores them from a snapshot. Runs on the state machine
- * loop. If every state machine provides a view, the snapshot is written on the snapshot loop while commands continue to
- * be applied.
+ * Takes snapshots of the state machines when one is due. Runs on the state machine loop, except where a method says
+ * otherwise. If every state machine provides a view, the snapshot is written on the snapshot loop while commands
+ * continue to be applied.
  */
 public final class SnapshotScheduler {
+    /** The interval between checks for a due snapshot, in addition to the check after applying commands. */
+    private static final long CHECK_INTERVAL_NANOS = 1_000_000_000L;
+
     /** The delay after which a failed snapshot is retried even if the log has not grown. */
     private static final long RETRY_DELAY_NANOS = 60_000_000_000L;
 
     private final NodeContext node;
-    private final LogCompactor compactor;
-    private final NodeResources parts;
+    private final EventLoop loop;
     private final SnapshotStore store;
+    private final CompactionPolicy policy;
+    private final LogCompactor compactor;
+    private final HostedMachines machines;
+    private final HaltController halts;
 
     /** The log bytes applied since the current snapshot. The next two fields also count from that snapshot. */
     private long logBytes;
@@ -58,14 +60,22 @@ public final class SnapshotScheduler {
     private volatile boolean inProgress;
 
     /** The minimum index of a snapshot that was requested regardless of the policy; -1 if none was. */
-    private long wantedUpTo = -1;
+    private long requestedIndex = -1;
 
-    SnapshotScheduler(NodeContext node, NodeResources parts, LogCompactor compactor) {
+    SnapshotScheduler(
+            NodeContext node,
+            NodeResources resources,
+            LogCompactor compactor,
+            HostedMachines machines,
+            HaltController halts) {
         this.node = node;
+        this.loop = resources.machinesLoop();
+        this.store = resources.store().snapshots();
+        this.policy = resources.compactionPolicy();
         this.compactor = compactor;
-        this.parts = parts;
-        this.store = parts.store().snapshots();
-        this.sinceNanos = parts.machinesLoop().nanoTime();
+        this.machines = machines;
+        this.halts = halts;
+        this.sinceNanos = loop.nanoTime();
     }
 
     /** A snapshot whose content is already on disk and that waits to be made current. */
@@ -88,61 +98,22 @@ public final class SnapshotScheduler {
         }
     }
 
-    /** The state and cached results loaded from a snapshot. */
-    record Loaded(AppliedState state, ResultCache results) {}
+    /** Checks periodically, because a snapshot can become due by age while nothing is applied. */
+    void scheduleCheck() {
+        loop.schedule(CHECK_INTERVAL_NANOS, () -> {
+            if (!machines.isStopped()) {
+                takeIfDue();
+                scheduleCheck();
+            }
+        });
+    }
 
-    /** Restores new state machines from the current snapshot. Those that it does not contain stay unchanged. */
-    Loaded load(Collection<HostedMachine<?, ?>> machines) throws IOException {
+    /** Restarts the counts, because the state machines are being rebuilt from the current snapshot. */
+    void reset() {
         logBytes = 0;
         entries = 0;
         notBeforeBytes = 0;
-        sinceNanos = parts.machinesLoop().nanoTime();
-        try (SnapshotStore.Reader reader = store.open()) {
-            if (reader == null) {
-                return new Loaded(AppliedState.beginning(), new ResultCache());
-            }
-            SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
-            AppliedState state = AppliedState.of(reader.snapshot().point(), in.sessions());
-            if (!in.isOfMachines()) {
-                throw new InvalidDataException("The snapshot up to index "
-                        + reader.snapshot().point().index()
-                        + " holds events from an application-compacted log, so this cluster does not use state"
-                        + " machines. Resume the member without state machines.");
-            }
-            ResultCache results = in.results();
-            restore(in, machines);
-            return new Loaded(state, results);
-        }
-    }
-
-    private static void restore(SnapshotCodec.Input in, Collection<HostedMachine<?, ?>> machines) throws IOException {
-        Map<String, HostedMachine<?, ?>> byName = new HashMap<>();
-        machines.forEach(machine -> byName.put(machine.type().name(), machine));
-        for (String name = in.machine(); name != null; name = in.machine()) {
-            HostedMachine<?, ?> machine = byName.get(name);
-            if (machine == null) {
-                throw new InvalidDataException("The snapshot contains state machine '" + name
-                        + "', which is not registered on this member. Registered state machines: "
-                        + MachineRegistry.names(machines.stream().map(HostedMachine::type)) + ".");
-            }
-            InputStream content = in.content();
-            try {
-                machine.machine().restore(content);
-            } catch (IOException | RuntimeException e) {
-                rethrowStorageFailure(e);
-                throw new InvalidDataException("State machine '" + name + "' failed to restore its snapshot: " + e, e);
-            }
-            content.transferTo(java.io.OutputStream.nullOutputStream()); // restore() may not have read to the end
-        }
-    }
-
-    /** Rethrows a storage failure that the state machine may have wrapped, so that it can be repaired. */
-    private static void rethrowStorageFailure(Exception failure) throws StorageException {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof StorageException stored) {
-                throw stored;
-            }
-        }
+        sinceNanos = loop.nanoTime();
     }
 
     void applied(EntryRun run) {
@@ -151,32 +122,44 @@ public final class SnapshotScheduler {
     }
 
     /**
-     * Requests a snapshot regardless of the policy. It is taken once no other is in progress, unless one that reaches
-     * the index exists by then.
+     * Requests a snapshot regardless of the policy, to cover or replace corrupt data. It is taken immediately, unless an
+     * intact one already covers the index; while another is in progress, it waits. Called by any thread.
+     *
+     * @param upTo the index up to which the state machines must have applied the log
+     * @return false if the state machines cannot take such a snapshot now
      */
-    void want(long upTo) {
-        wantedUpTo = Math.max(wantedUpTo, upTo);
+    public boolean request(long upTo) {
+        MachinesStatus status = halts.status();
+        boolean canTake = machines.isLoaded() && status.haltedIndex() == 0 && status.appliedIndex() >= upTo;
+        if (canTake) {
+            loop.execute(() -> {
+                requestedIndex = Math.max(requestedIndex, upTo);
+                takeIfDue();
+            });
+        }
+        return canTake;
     }
 
     /** Returns whether a snapshot is in progress. Called by any thread. */
-    boolean isInProgress() {
+    public boolean isInProgress() {
         return inProgress;
     }
 
-    private boolean isWanted() {
+    private boolean isRequested() {
         SnapshotStore.Snapshot current = store.current();
-        boolean isThere = current != null && current.point().index() >= wantedUpTo && !store.isDamaged();
-        return wantedUpTo >= 0 && !isThere;
+        boolean isCovered = current != null && current.point().index() >= requestedIndex && !store.isDamaged();
+        return requestedIndex >= 0 && !isCovered;
     }
 
     /** Takes a snapshot if one was requested or the policy says that one is due, unless one is in progress. */
-    void takeIfDue(AppliedState state, ResultCache results, Collection<HostedMachine<?, ?>> machines) {
-        if (inProgress) {
+    void takeIfDue() {
+        AppliedState state = machines.state();
+        if (state == null || halts.reason() != null || inProgress) {
             return;
         }
-        boolean isWanted = isWanted();
-        wantedUpTo = -1; // if this attempt fails, the requester asks again
-        if (!isWanted && (entries == 0 || isTooSoon())) {
+        boolean isRequested = isRequested();
+        requestedIndex = -1; // if this attempt fails, the requester retries
+        if (!isRequested && (entries == 0 || isBackingOff())) {
             return;
         }
         SnapshotStore.Snapshot current = store.current();
@@ -184,30 +167,29 @@ public final class SnapshotScheduler {
                 logBytes,
                 entries,
                 current == null ? 0 : current.fileBytes(),
-                java.time.Duration.ofNanos(parts.machinesLoop().nanoTime() - sinceNanos));
+                Duration.ofNanos(loop.nanoTime() - sinceNanos));
         inProgress = true;
         try {
-            if (!isWanted && !parts.compactionPolicy().isDue(situation)) {
+            if (!isRequested && !policy.isDue(situation)) {
                 inProgress = false;
                 return;
             }
-            take(state, results, machines);
+            take(state);
         } catch (IOException | RuntimeException e) {
-            ended(e);
+            finished(e);
         }
     }
 
-    private boolean isTooSoon() {
-        return logBytes < notBeforeBytes && parts.machinesLoop().nanoTime() - retryAtNanos < 0;
+    private boolean isBackingOff() {
+        return logBytes < notBeforeBytes && loop.nanoTime() - retryAtNanos < 0;
     }
 
-    private void take(AppliedState state, ResultCache results, Collection<HostedMachine<?, ?>> machines)
-            throws IOException {
+    private void take(AppliedState state) throws IOException {
         SnapshotPoint point = state.point();
         SessionTable sessions = state.sessions().copy();
-        List<ResultCache.Result> kept = results.all();
+        List<ResultCache.Result> results = machines.results().all();
         List<SnapshotCodec.Content> views = new ArrayList<>();
-        for (HostedMachine<?, ?> machine : machines) {
+        for (HostedMachine<?, ?> machine : machines.all()) {
             StateMachine.View view = machine.machine().view().orElse(null);
             if (view != null) {
                 views.add(new SnapshotCodec.Content(machine.type().name(), view));
@@ -215,39 +197,36 @@ public final class SnapshotScheduler {
         }
         long takenBytes = logBytes;
         long takenEntries = entries;
-        LogCompactor.Taking taking;
-        if (views.size() == machines.size()) {
-            taking = snapshots -> {
+        LogCompactor.Taking task;
+        if (views.size() == machines.all().size()) {
+            task = snapshots -> {
                 try (SnapshotStore.Writer writer = snapshots.create(point)) {
-                    SnapshotCodec.write(writer, sessions, kept, views);
+                    SnapshotCodec.write(writer, sessions, results, views);
                     return writer.finish();
                 }
             };
         } else {
-            taking = new Written(writeHere(point, sessions, kept, machines));
+            task = new Written(writeBlocking(point, sessions, results));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        done.whenComplete((nothing, failure) -> parts.machinesLoop().execute(() -> {
+        done.whenComplete((nothing, failure) -> loop.execute(() -> {
             if (failure == null) {
                 logBytes = Math.max(0, logBytes - takenBytes); // negative if a snapshot was installed meanwhile
                 entries = Math.max(0, entries - takenEntries);
-                sinceNanos = parts.machinesLoop().nanoTime();
+                sinceNanos = loop.nanoTime();
             }
-            ended(failure);
+            finished(failure);
         }));
-        node.loop().execute(() -> compactor.begin(point.index(), taking, done));
+        node.loop().execute(() -> compactor.begin(point.index(), task, done));
     }
 
     /** Writes all state machines on the current thread, blocking commands. Used if any of them provides no view. */
-    private SnapshotStore.Writer writeHere(
-            SnapshotPoint point,
-            SessionTable sessions,
-            List<ResultCache.Result> results,
-            Collection<HostedMachine<?, ?>> machines)
-            throws IOException {
+    private SnapshotStore.Writer writeBlocking(
+            SnapshotPoint point, SessionTable sessions, List<ResultCache.Result> results) throws IOException {
         List<SnapshotCodec.Content> contents = new ArrayList<>();
-        machines.forEach(machine -> contents.add(new SnapshotCodec.Content(
-                machine.type().name(), out -> machine.machine().snapshot(out))));
+        machines.all()
+                .forEach(machine -> contents.add(new SnapshotCodec.Content(
+                        machine.type().name(), out -> machine.machine().snapshot(out))));
         SnapshotStore.Writer writer = store.create(point);
         boolean written = false;
         try {
@@ -261,14 +240,14 @@ public final class SnapshotScheduler {
         }
     }
 
-    private void ended(@Nullable Throwable failure) {
+    private void finished(@Nullable Throwable failure) {
         inProgress = false;
         notBeforeBytes = 0;
         if (failure == null) {
             return;
         }
         notBeforeBytes = logBytes + logBytes / 4;
-        retryAtNanos = parts.machinesLoop().nanoTime() + RETRY_DELAY_NANOS;
+        retryAtNanos = loop.nanoTime() + RETRY_DELAY_NANOS;
         if (failure instanceof IOException storage && !(failure instanceof StorageFullException)) {
             node.loop().execute(() -> node.storageFailed(storage));
         } else {

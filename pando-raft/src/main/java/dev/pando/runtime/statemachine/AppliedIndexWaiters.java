@@ -1,0 +1,61 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.RaftException;
+import dev.pando.runtime.snapshot.AppliedState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Runs callbacks once the state machines have applied a given index. Runs on the state machine loop. */
+final class AppliedIndexWaiters {
+    private final HostedMachines machines;
+
+    /** Waiters, keyed by the index that must be applied before they run. */
+    private final TreeMap<Long, List<Waiter>> waiting = new TreeMap<>();
+
+    private long highestApplied;
+
+    private record Waiter(Runnable onApplied, Consumer<RaftException> onFailure) {}
+
+    AppliedIndexWaiters(HostedMachines machines) {
+        this.machines = machines;
+    }
+
+    /** The highest index applied since the member started. Rebuilt state machines are behind it while they replay. */
+    long highestApplied() {
+        return highestApplied;
+    }
+
+    void raiseHighestApplied(long index) {
+        highestApplied = Math.max(highestApplied, index);
+    }
+
+    /** Runs {@code onApplied} as soon as the index is applied, which may be at once. */
+    void await(long index, Runnable onApplied, Consumer<RaftException> onFailure) {
+        AppliedState state = machines.state();
+        if (state != null && state.index() >= index) {
+            onApplied.run();
+        } else {
+            waiting.computeIfAbsent(index, i -> new ArrayList<>()).add(new Waiter(onApplied, onFailure));
+        }
+    }
+
+    void completeUpTo(long index) {
+        drain(waiting.headMap(index, true)).forEach(waiter -> waiter.onApplied().run());
+    }
+
+    /** Fails the waiters for this index and later ones, which will not be applied. */
+    void failFrom(long index, Supplier<RaftException> failure) {
+        drain(waiting.tailMap(index)).forEach(waiter -> waiter.onFailure().accept(failure.get()));
+    }
+
+    private static List<Waiter> drain(Map<Long, List<Waiter>> range) {
+        List<Waiter> waiters = new ArrayList<>();
+        range.values().forEach(waiters::addAll);
+        range.clear();
+        return waiters;
+    }
+}

@@ -1,0 +1,121 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.ClosedException;
+import dev.pando.MachineHaltedException;
+import dev.pando.RaftException;
+import dev.pando.internal.EventLoop;
+import dev.pando.runtime.context.NodeResources;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Queries a state machine once it has applied a given index. Called by any thread; the queries run on the state machine
+ * loop.
+ */
+public final class MachineReader {
+    private final EventLoop loop;
+    private final EventLoop callbackLoop;
+    private final HostedMachines machines;
+    private final HaltController halts;
+    private final AppliedIndexWaiters waiters;
+
+    /** The results of pending reads, in request order. Guarded by itself. */
+    private final Map<Long, CompletableFuture<?>> pending = new LinkedHashMap<>();
+
+    private final AtomicLong readIds = new AtomicLong();
+
+    MachineReader(NodeResources resources, HostedMachines machines, HaltController halts, AppliedIndexWaiters waiters) {
+        this.loop = resources.machinesLoop();
+        this.callbackLoop = resources.callbackLoop();
+        this.machines = machines;
+        this.halts = halts;
+        this.waiters = waiters;
+    }
+
+    /** Queries a state machine once an index has been applied. {@code result} completes on the callback loop. */
+    public <C, R> void read(int machine, C query, long index, CompletableFuture<R> result) {
+        long id = readIds.incrementAndGet();
+        synchronized (pending) {
+            if (!machines.isStopped()) {
+                pending.put(id, result);
+            }
+        }
+        RaftException reason = machines.stopReason();
+        if (reason != null) {
+            result.completeExceptionally(new ClosedException("The member has stopped.", reason));
+            return;
+        }
+        result.whenComplete((value, failure) -> {
+            synchronized (pending) {
+                pending.remove(id);
+            }
+        });
+        whenApplied(index, () -> query(machine, query, result), failure -> fail(result, failure));
+    }
+
+    /**
+     * Like {@link #read}, but with an encoded query and result. {@code result} completes on the state machine loop.
+     *
+     * @param machine the id of a registered state machine
+     */
+    public void readEncoded(int machine, byte[] query, long index, CompletableFuture<byte[]> result) {
+        Runnable onApplied = () -> {
+            try {
+                result.complete(Objects.requireNonNull(machines.get(machine)).query(query));
+            } catch (RuntimeException | Error e) {
+                result.completeExceptionally(e);
+                HostedMachine.rethrowFatal(e);
+            }
+        };
+        whenApplied(index, onApplied, result::completeExceptionally);
+    }
+
+    private void whenApplied(long index, Runnable onApplied, Consumer<RaftException> onFailure) {
+        loop.execute(() -> {
+            RaftException stopReason = machines.stopReason();
+            MachineHaltedException halted = halts.reason();
+            long readIndex = Math.max(index, waiters.highestApplied()); // keeps reads monotonic during a replay
+            if (stopReason != null) {
+                onFailure.accept(stopReason);
+            } else if (halted != null && readIndex >= halted.index()) {
+                onFailure.accept(HaltController.copyOf(halted));
+            } else {
+                waiters.await(readIndex, onApplied, onFailure);
+            }
+        });
+    }
+
+    private void fail(CompletableFuture<?> result, Throwable failure) {
+        callbackLoop.executeHere(() -> result.completeExceptionally(failure));
+    }
+
+    @SuppressWarnings("unchecked") // the caller has supplied the state machine's type
+    private <C, R> void query(int id, C query, CompletableFuture<R> result) {
+        if (result.isDone()) {
+            return; // the caller is no longer waiting
+        }
+        HostedMachine<C, R> machine = (HostedMachine<C, R>) machines.get(id);
+        try {
+            R value = Objects.requireNonNull(machine).machine().query(query);
+            callbackLoop.executeHere(() -> result.complete(value));
+        } catch (RuntimeException | Error e) {
+            fail(result, e);
+            HostedMachine.rethrowFatal(e);
+        }
+    }
+
+    /** Fails all pending reads. Must follow {@link HostedMachines#stop}, after which no read is added. */
+    void close(RaftException failure) {
+        List<CompletableFuture<?>> reads;
+        synchronized (pending) {
+            reads = List.copyOf(pending.values());
+        }
+        // Not on the calling thread: application callbacks may be slow, and the member is about to stop.
+        callbackLoop.execute(() -> reads.forEach(read -> read.completeExceptionally(failure)));
+    }
+}
