@@ -78,13 +78,13 @@ final class LocalMachine<C, R> implements Machine<C, R> {
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
         CompletableFuture<R> result = new CompletableFuture<>();
         if (consistency == Consistency.LOCAL) {
-            runner.read(target.id(), query, 0, result);
+            runner.reader().read(target.id(), query, 0, result);
             return result;
         }
         CompletableFuture<Long> barrier = sync.barrierAsync(consistency == Consistency.LEASE);
         barrier.whenComplete((index, failure) -> {
             if (failure == null) {
-                runner.read(target.id(), query, index, result);
+                runner.reader().read(target.id(), query, index, result);
             } else {
                 result.completeExceptionally(failure);
             }

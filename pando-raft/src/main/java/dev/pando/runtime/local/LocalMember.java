@@ -155,7 +155,7 @@ public final class LocalMember implements Member {
         if (runner == null) {
             throw new IllegalArgumentException("Member " + self + " has no state machines.");
         }
-        runner.checkIsHaltedAt(index);
+        runner.halts().checkIsHaltedAt(index);
         return log.target(SkipRegistry.TYPE).pending(index);
     }
 
@@ -194,7 +194,8 @@ public final class LocalMember implements Member {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable EntryTooLargeException refusalOf(int bytes) {
+    @Nullable
+    EntryTooLargeException refusalOf(int bytes) {
         return bytes <= node.maxEntryBytes()
                 ? null
                 : new EntryTooLargeException("A payload is " + bytes

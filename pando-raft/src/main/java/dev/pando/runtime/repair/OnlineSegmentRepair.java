@@ -373,11 +373,11 @@ final class OnlineSegmentRepair {
             if (machines == null) {
                 return false;
             }
-            if (machines.isTakingSnapshot()) {
+            if (machines.snapshots().isInProgress()) {
                 return true;
             }
             snapshots++;
-            return snapshots <= MAX_SNAPSHOTS && machines.takeSnapshot(missing.lastIndex());
+            return snapshots <= MAX_SNAPSHOTS && machines.snapshots().request(missing.lastIndex());
         }
 
         /** Compacts the log up to the snapshot, which makes the unrecoverable entries unnecessary. */

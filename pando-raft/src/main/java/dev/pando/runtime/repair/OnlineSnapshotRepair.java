@@ -185,7 +185,7 @@ final class OnlineSnapshotRepair {
         }
         StateMachineRunner machines = runner.get();
         long covered = Objects.requireNonNull(store.current()).point().index();
-        if (machines != null && machines.takeSnapshot(covered)) {
+        if (machines != null && machines.snapshots().request(covered)) {
             proceedLater();
             return;
         }
