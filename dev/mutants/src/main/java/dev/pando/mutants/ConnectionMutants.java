@@ -63,9 +63,9 @@ final class ConnectionMutants {
             Mutant.of(
                     "dialled-connection-ignores-raised-level",
                     "A dialled connection opens although the protocol level rose during its handshake.",
-                    RAFT.edit("runtime/peer/PeerConnections", "welcome.level() < wiring.level()", "false")),
+                    RAFT.edit("runtime/peer/PeerConnection", "welcome.level() < peers.clusterLevel()", "false")),
             Mutant.of(
                     "accepted-connection-ignores-raised-level",
                     "An accepted connection opens although the protocol level rose during its handshake.",
-                    RAFT.edit("runtime/peer/PeerConnections", "level < wiring.committedLevel()", "false")));
+                    RAFT.edit("runtime/peer/PeerConnections", "level < committedLevel.getAsInt()", "false")));
 }

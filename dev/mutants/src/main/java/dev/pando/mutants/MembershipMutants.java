@@ -266,8 +266,8 @@ final class MembershipMutants {
                     RAFT.edit("runtime/peer/PeerConnections", """
                             if (isOpen(message.to())) {
                                 send(message.to(), packet);
-                            } else if (knowsLevel(message.to())) {
-                                sendBack(message.to(), packet);
+                            } else if (supportsClusterLevel(message.to())) {
+                                sendInbound(message.to(), packet);
                             }
                             """, "send(message.to(), packet);")),
             Mutant.of(

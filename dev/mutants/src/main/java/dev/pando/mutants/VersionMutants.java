@@ -20,13 +20,13 @@ final class VersionMutants {
                     "The leader takes all members for knowing the protocol levels that it knows.",
                     RAFT.edit(
                             "runtime/peer/ProtocolLevelManager",
-                            "common = Math.min(common, links.level(follower.member()));",
+                            "common = Math.min(common, peers.level(follower.member()));",
                             "")),
             Mutant.of(
                     "l4-older-versions-are-let-in",
                     "A cluster goes on with members that do not know its protocol level.",
-                    RAFT.edit("runtime/peer/ProtocolLevelManager", "        return now;", "        return 1;"),
-                    RAFT.edit("runtime/node/PeerWiring", "return node.configuration().level();", "return 1;")),
+                    RAFT.edit("runtime/peer/ProtocolLevelManager", "        return current;", "        return 1;"),
+                    RAFT.edit("runtime/peer/PeerConnections", "return node.configuration().level();", "return 1;")),
             Mutant.of(
                     "l4-older-version-goes-on-with-a-newer-log",
                     "A member that went back to an older version goes on with a log that it does not understand.",

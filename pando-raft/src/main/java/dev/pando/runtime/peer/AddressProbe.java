@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** Connects once to an address to learn which process runs a given member there. Runs and reports on one loop. */
 public final class AddressProbe implements ConnectionHandler {
     private final long ownIncarnation;
-    private final Consumer<Answer> then;
+    private final Consumer<Answer> onResult;
     private final EventLoop.Timer timeout;
     private final Connection connection;
-    private boolean over;
+    private boolean isFinished;
 
     /**
      * The probe's result.
@@ -45,28 +45,28 @@ public final class AddressProbe implements ConnectionHandler {
             String address,
             long ownIncarnation,
             long timeoutNanos,
-            Consumer<Answer> then) {
+            Consumer<Answer> onResult) {
         this.ownIncarnation = ownIncarnation;
-        this.then = then;
+        this.onResult = onResult;
         this.timeout = loop.schedule(
                 timeoutNanos,
-                () -> end(new Answer(null, false, false, "No process at that address responded in time.")));
+                () -> finish(new Answer(null, false, false, "No process at that address responded in time.")));
         Hello hello = new Hello(ProtocolLevel.LOWEST, Hello.LEVEL, cluster, null, member, 0, 0, ownIncarnation);
-        this.connection = transport.connect(address, hello, PeerConnections.on(loop, this));
+        this.connection = transport.connect(address, hello, LoopHandlers.on(loop, this));
     }
 
-    private void end(Answer answer) {
-        if (!over) {
-            over = true;
+    private void finish(Answer answer) {
+        if (!isFinished) {
+            isFinished = true;
             timeout.cancel();
             connection.close();
-            then.accept(answer);
+            onResult.accept(answer);
         }
     }
 
     @Override
     public void opened(Connection opened, Verdict.Welcome welcome) {
-        end(new Answer(welcome.incarnation(), false, false, ""));
+        finish(new Answer(welcome.incarnation(), false, false, ""));
     }
 
     @Override
@@ -77,7 +77,7 @@ public final class AddressProbe implements ConnectionHandler {
     @Override
     public void closed(Connection old, CloseReason reason) {
         boolean isItself = reason.refusal() == Verdict.Code.ITSELF;
-        end(new Answer(
+        finish(new Answer(
                 isItself ? ownIncarnation : null,
                 reason.refusal() == Verdict.Code.CLOSED,
                 reason.refusal() == Verdict.Code.OTHER_CLUSTER,

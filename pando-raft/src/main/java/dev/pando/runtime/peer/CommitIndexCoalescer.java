@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitIndexCoalescer {
     /** The longest delay: about one message and one fsync on slow hardware. */
-    private static final long HOLD_NANOS = 2_000_000;
+    private static final long MAX_DELAY_NANOS = 2_000_000;
 
     private final EventLoop loop;
     private final Consumer<AppendRequest> send;
     private final Map<MemberId, Follower> followers = new TreeMap<>();
 
     /** How many followers have a delayed message. */
-    private int held;
+    private int delayedCount;
 
     private boolean isScheduled;
 
@@ -35,8 +35,8 @@ final class CommitIndexCoalescer {
         private long term;
         private long round;
         private long lastIndex;
-        private @Nullable AppendRequest held;
-        private long heldSinceNanos;
+        private @Nullable AppendRequest delayed;
+        private long delayedSinceNanos;
     }
 
     CommitIndexCoalescer(EventLoop loop, Consumer<AppendRequest> send) {
@@ -49,14 +49,14 @@ final class CommitIndexCoalescer {
      *
      * @param isAwaited whether a client may be waiting for this commit index
      */
-    boolean holds(AppendRequest request, boolean isAwaited) {
+    boolean delay(AppendRequest request, boolean isAwaited) {
         Follower follower = followers.computeIfAbsent(request.to(), id -> new Follower());
-        boolean isNews = request.entries().isEmpty()
+        boolean isCommitUpdateOnly = request.entries().isEmpty()
                 && request.term() == follower.term
                 && request.round() == follower.round
                 && request.previousIndex() == follower.lastIndex;
-        if (isNews && !isAwaited) {
-            hold(follower, request);
+        if (isCommitUpdateOnly && !isAwaited) {
+            enqueue(follower, request);
             return true;
         }
         follower.term = request.term();
@@ -66,19 +66,19 @@ final class CommitIndexCoalescer {
         return false;
     }
 
-    private void hold(Follower follower, AppendRequest request) {
-        if (follower.held == null) {
-            held++;
-            follower.heldSinceNanos = loop.nanoTime();
+    private void enqueue(Follower follower, AppendRequest request) {
+        if (follower.delayed == null) {
+            delayedCount++;
+            follower.delayedSinceNanos = loop.nanoTime();
         }
-        follower.held = request;
-        schedule(HOLD_NANOS);
+        follower.delayed = request;
+        schedule(MAX_DELAY_NANOS);
     }
 
     private void drop(Follower follower) {
-        if (follower.held != null) {
-            follower.held = null;
-            held--;
+        if (follower.delayed != null) {
+            follower.delayed = null;
+            delayedCount--;
         }
     }
 
@@ -86,43 +86,44 @@ final class CommitIndexCoalescer {
     private void schedule(long delayNanos) {
         if (!isScheduled) {
             isScheduled = true;
-            loop.schedule(delayNanos, this::due);
+            loop.schedule(delayNanos, this::sendDue);
         }
     }
 
-    private void due() {
+    private void sendDue() {
         isScheduled = false;
-        if (held == 0) {
+        if (delayedCount == 0) {
             return;
         }
         long now = loop.nanoTime();
-        long wait = HOLD_NANOS;
+        long nextDelayNanos = MAX_DELAY_NANOS;
         List<AppendRequest> due = new ArrayList<>();
         for (Follower follower : followers.values()) {
-            AppendRequest request = follower.held;
-            long left = request == null ? HOLD_NANOS : HOLD_NANOS - (now - follower.heldSinceNanos);
-            if (request != null && left <= 0) {
+            AppendRequest request = follower.delayed;
+            long remainingNanos =
+                    request == null ? MAX_DELAY_NANOS : MAX_DELAY_NANOS - (now - follower.delayedSinceNanos);
+            if (request != null && remainingNanos <= 0) {
                 due.add(request);
                 drop(follower);
             } else {
-                wait = Math.min(wait, left);
+                nextDelayNanos = Math.min(nextDelayNanos, remainingNanos);
             }
         }
         due.forEach(send);
-        if (held > 0) {
-            schedule(wait);
+        if (delayedCount > 0) {
+            schedule(nextDelayNanos);
         }
     }
 
     /** Sends all delayed messages now, because a client is waiting. */
     void release() {
-        if (held == 0) {
+        if (delayedCount == 0) {
             return;
         }
         List<AppendRequest> released = new ArrayList<>();
         for (Follower follower : followers.values()) {
-            if (follower.held != null) {
-                released.add(follower.held);
+            if (follower.delayed != null) {
+                released.add(follower.delayed);
                 drop(follower);
             }
         }
@@ -132,6 +133,6 @@ final class CommitIndexCoalescer {
     /** Drops all delayed messages. */
     void clear() {
         followers.clear();
-        held = 0;
+        delayedCount = 0;
     }
 }

@@ -14,10 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class IncarnationRegistry {
     /** The incarnation that responded at each member's address, while the connection to it is open. */
-    private final Map<MemberId, Long> there = new ConcurrentHashMap<>();
+    private final Map<MemberId, Long> current = new ConcurrentHashMap<>();
 
     /** Incarnations that connected while another one was known, pending a probe of the member's address. */
-    private final Map<MemberId, Long> doubted = new ConcurrentHashMap<>();
+    private final Map<MemberId, Long> suspected = new ConcurrentHashMap<>();
 
     /** Incarnations confirmed as copies: another one still responds at the member's address. */
     private final Map<MemberId, Long> copies = new ConcurrentHashMap<>();
@@ -31,7 +31,7 @@ public final class IncarnationRegistry {
     }
 
     public Answer greet(MemberId member, long incarnation) {
-        Long known = there.get(member);
+        Long known = current.get(member);
         if (known == null || known == incarnation) {
             return Answer.WELCOME;
         }
@@ -41,7 +41,7 @@ public final class IncarnationRegistry {
 
     /** Whether a different incarnation is known to run this member. */
     public boolean isAnother(MemberId member, long incarnation) {
-        Long known = there.get(member);
+        Long known = current.get(member);
         return known != null && known != incarnation;
     }
 
@@ -50,23 +50,23 @@ public final class IncarnationRegistry {
      *
      * @return false if a probe is already running or the answer is known
      */
-    boolean doubt(MemberId member, long incarnation) {
-        return greet(member, incarnation) == Answer.ASK_AGAIN && doubted.putIfAbsent(member, incarnation) == null;
+    boolean suspect(MemberId member, long incarnation) {
+        return greet(member, incarnation) == Answer.ASK_AGAIN && suspected.putIfAbsent(member, incarnation) == null;
     }
 
-    /** Records the incarnation that responded to a connection opened after the doubted process had connected. */
-    void found(MemberId member, long incarnation) {
-        Long other = doubted.remove(member);
+    /** Records the incarnation that responded to a connection opened after the suspected process had connected. */
+    void connected(MemberId member, long incarnation) {
+        Long other = suspected.remove(member);
         if (other != null && other != incarnation) {
             copies.put(member, other);
         }
-        there.put(member, incarnation);
+        current.put(member, incarnation);
     }
 
     /** Records that no process is known at the member's address. */
-    void gone(MemberId member) {
-        there.remove(member);
-        doubted.remove(member);
+    void disconnected(MemberId member) {
+        current.remove(member);
+        suspected.remove(member);
         copies.remove(member);
     }
 }

@@ -14,17 +14,22 @@ import org.jspecify.annotations.Nullable;
 /** Opens connections to other members with this member's handshake. Their handlers run on the node's event loop. */
 public final class PeerDialer {
     private final NodeContext node;
-    private final NodeResources parts;
-    private final ProtocolLevelManager level;
+    private final NodeResources resources;
+    private final ProtocolLevelManager levels;
 
-    public PeerDialer(NodeContext node, NodeResources parts, ProtocolLevelManager level) {
+    public PeerDialer(NodeContext node, NodeResources resources, ProtocolLevelManager levels) {
         this.node = node;
-        this.parts = parts;
-        this.level = level;
+        this.resources = resources;
+        this.levels = levels;
+    }
+
+    /** Dials a peer as a member of its cluster. */
+    public Connection connectAsMember(MemberId peer, String address, ConnectionHandler handler) {
+        return connect(address, hello(node.self(), peer), handler);
     }
 
     public Connection connect(String address, Hello hello, ConnectionHandler handler) {
-        return parts.environment().transport().connect(address, hello, PeerConnections.on(node.loop(), handler));
+        return resources.environment().transport().connect(address, hello, LoopHandlers.on(node.loop(), handler));
     }
 
     /**
@@ -36,26 +41,26 @@ public final class PeerDialer {
      */
     public Hello hello(@Nullable MemberId sender, @Nullable MemberId expected) {
         return new Hello(
-                sender == null ? ProtocolLevel.LOWEST : level.now(),
-                level.highest(),
+                sender == null ? ProtocolLevel.LOWEST : levels.now(),
+                levels.highest(),
                 node.cluster(),
                 sender,
                 expected,
                 node.maxEntryBytes(),
                 node.electionTimeoutMs(),
-                parts.incarnation());
+                resources.incarnation());
     }
 
     /** Checks whether the server's process is at its address. The result arrives on the node's loop. */
-    public void probe(Server server, Consumer<AddressProbe.Answer> then) {
+    public void probe(Server server, Consumer<AddressProbe.Answer> onResult) {
         new AddressProbe(
                 node.loop(),
-                parts.environment().transport(),
+                resources.environment().transport(),
                 node.cluster(),
                 server.id(),
                 server.address(),
-                parts.incarnation(),
+                resources.incarnation(),
                 node.electionTimeoutNanos(),
-                then);
+                onResult);
     }
 }

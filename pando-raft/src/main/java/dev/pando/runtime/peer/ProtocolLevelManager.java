@@ -15,24 +15,24 @@ import java.util.TreeSet;
  */
 public final class ProtocolLevelManager {
     private final NodeContext node;
-    private final PeerConnections links;
+    private final PeerConnections peers;
     private final int highest;
 
-    private volatile int now;
+    private volatile int current;
     private volatile int committed;
 
     /** @param highest the highest level that this member supports or is held at */
-    public ProtocolLevelManager(NodeContext node, PeerConnections links, int highest) {
+    public ProtocolLevelManager(NodeContext node, PeerConnections peers, int highest) {
         this.node = node;
-        this.links = links;
+        this.peers = peers;
         this.highest = highest;
-        this.now = node.configuration().level();
+        this.current = node.configuration().level();
         this.committed = node.core().committedConfiguration().configuration().level();
     }
 
     /** The level of the configuration in effect. Any thread; other threads may see a change late. */
     public int now() {
-        return now;
+        return current;
     }
 
     /**
@@ -51,18 +51,18 @@ public final class ProtocolLevelManager {
 
     /** Called when a configuration takes effect or commits, before any further message is sent. */
     public void configured() {
-        now = node.configuration().level();
+        current = node.configuration().level();
         committed = node.core().committedConfiguration().configuration().level();
-        if (now > highest) { // unexpected: peers neither admit nor send to a member below the level
-            node.fail(new InvalidDataException("The cluster is at protocol level " + now
+        if (current > highest) { // unexpected: peers neither admit nor send to a member below the level
+            node.fail(new InvalidDataException("The cluster is at protocol level " + current
                     + ", but this member supports only level " + highest + ". Run a newer version of Pando."));
         } else {
-            links.closeBelow(now, committed);
+            peers.closeBelow(current, committed);
         }
     }
 
     public void tick() {
-        if (now < highest && node.leads()) {
+        if (current < highest && node.leads()) {
             raise();
         }
     }
@@ -72,9 +72,9 @@ public final class ProtocolLevelManager {
         int common = highest;
         for (FollowerStatus follower : node.core().followers()) {
             others.add(follower.member());
-            common = Math.min(common, links.level(follower.member()));
+            common = Math.min(common, peers.level(follower.member()));
         }
-        if (common > now) {
+        if (common > current) {
             int next = common;
             node.ask(id -> new Event.RaiseLevel(id, next, others), outcome -> {
                 // If the core rejects the change, the next tick retries it.

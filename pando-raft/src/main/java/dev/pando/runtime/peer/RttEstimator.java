@@ -9,47 +9,47 @@ import dev.pando.internal.EventLoop;
 final class RttEstimator {
     private static final long NONE = -1;
 
-    private final EventLoop node;
+    private final EventLoop loop;
 
     /** The last index of the timed request, which its response must acknowledge. */
     private long awaitedIndex = NONE;
 
-    private long askedNanos;
+    private long sentNanos;
 
     /** The estimate; unknown before the first response. */
-    private long nanos = NONE;
+    private long estimateNanos = NONE;
 
-    RttEstimator(EventLoop node) {
-        this.node = node;
+    RttEstimator(EventLoop loop) {
+        this.loop = loop;
     }
 
     /** @param lastIndex the request's last index */
-    void asked(long lastIndex) {
+    void sent(long lastIndex) {
         if (awaitedIndex == NONE) {
             awaitedIndex = lastIndex;
-            askedNanos = node.nanoTime();
+            sentNanos = loop.nanoTime();
         }
     }
 
     /** @param index the match index in the response */
-    void answered(boolean success, long index) {
+    void received(boolean success, long index) {
         if (awaitedIndex == NONE || (success && index < awaitedIndex)) {
             return;
         }
         awaitedIndex = NONE;
         if (success) {
-            long taken = node.nanoTime() - askedNanos;
-            nanos = nanos == NONE ? taken : nanos + (taken - nanos) / 8;
+            long sampleNanos = loop.nanoTime() - sentNanos;
+            estimateNanos = estimateNanos == NONE ? sampleNanos : estimateNanos + (sampleNanos - estimateNanos) / 8;
         }
     }
 
     /** Abandons the timed request, which may never get a response. */
-    void lost() {
+    void abandon() {
         awaitedIndex = NONE;
     }
 
     /** Returns the estimate, or -1 if it is unknown. */
     long micros() {
-        return nanos == NONE ? -1 : nanos / 1_000;
+        return estimateNanos == NONE ? -1 : estimateNanos / 1_000;
     }
 }

@@ -90,14 +90,14 @@ final class CommitIndexCoalescerTest {
 
     @BeforeEach
     void entriesAreSent() {
-        assertThat(news.holds(request(FOLLOWER, 3, 10, 2, 10, 7), false)).isFalse();
-        assertThat(news.holds(request(OTHER, 3, 10, 2, 10, 7), false)).isFalse();
+        assertThat(news.delay(request(FOLLOWER, 3, 10, 2, 10, 7), false)).isFalse();
+        assertThat(news.delay(request(OTHER, 3, 10, 2, 10, 7), false)).isFalse();
     }
 
     @Test
     void newsIsHeldBackForTwoMilliseconds() {
         AppendRequest first = newsOf(FOLLOWER, 12, 12);
-        assertThat(news.holds(first, false)).isTrue();
+        assertThat(news.delay(first, false)).isTrue();
         loop.pass(1_999);
         assertThat(sent).isEmpty();
         loop.pass(1);
@@ -108,18 +108,18 @@ final class CommitIndexCoalescerTest {
 
     @Test
     void whatCarriesEntriesTakesItAlong() {
-        assertThat(news.holds(newsOf(FOLLOWER, 12, 12), false)).isTrue();
-        assertThat(news.holds(request(FOLLOWER, 3, 12, 1, 12, 7), false)).isFalse();
+        assertThat(news.delay(newsOf(FOLLOWER, 12, 12), false)).isTrue();
+        assertThat(news.delay(request(FOLLOWER, 3, 12, 1, 12, 7), false)).isFalse();
         loop.pass(10_000);
         assertThat(sent).isEmpty();
     }
 
     @Test
     void theLatestIsSentWhenTheFirstIsDue() {
-        assertThat(news.holds(newsOf(FOLLOWER, 12, 11), false)).isTrue();
+        assertThat(news.delay(newsOf(FOLLOWER, 12, 11), false)).isTrue();
         loop.pass(1_500);
         AppendRequest latest = newsOf(FOLLOWER, 12, 12);
-        assertThat(news.holds(latest, false)).isTrue();
+        assertThat(news.delay(latest, false)).isTrue();
         loop.pass(500);
         assertThat(sent).containsExactly(latest);
     }
@@ -128,9 +128,9 @@ final class CommitIndexCoalescerTest {
     void whatIsHeldBackLaterIsDueLater() {
         AppendRequest first = newsOf(FOLLOWER, 12, 12);
         AppendRequest second = newsOf(OTHER, 12, 12);
-        assertThat(news.holds(first, false)).isTrue();
+        assertThat(news.delay(first, false)).isTrue();
         loop.pass(1_000);
-        assertThat(news.holds(second, false)).isTrue();
+        assertThat(news.delay(second, false)).isTrue();
         loop.pass(1_000);
         assertThat(sent).containsExactly(first);
         loop.pass(999);
@@ -141,18 +141,18 @@ final class CommitIndexCoalescerTest {
 
     @Test
     void whatSomebodyWaitsForIsNotHeldBack() {
-        assertThat(news.holds(newsOf(FOLLOWER, 12, 11), false)).isTrue();
-        assertThat(news.holds(newsOf(FOLLOWER, 12, 12), true)).isFalse();
+        assertThat(news.delay(newsOf(FOLLOWER, 12, 11), false)).isTrue();
+        assertThat(news.delay(newsOf(FOLLOWER, 12, 12), true)).isFalse();
         loop.pass(10_000);
         assertThat(sent).isEmpty(); // it was said with the second
     }
 
     @Test
     void whatTheRulesSendForAnotherReasonIsNotHeldBack() {
-        assertThat(news.holds(request(FOLLOWER, 3, 12, 0, 12, 8), false)).isFalse(); // a round of reads
-        assertThat(news.holds(request(FOLLOWER, 3, 5, 0, 5, 8), false)).isFalse(); // a probe
-        assertThat(news.holds(request(FOLLOWER, 4, 5, 0, 5, 8), false)).isFalse(); // another term's first
-        assertThat(news.holds(request(new MemberId(0, 4), 4, 0, 0, 0, 0), false))
+        assertThat(news.delay(request(FOLLOWER, 3, 12, 0, 12, 8), false)).isFalse(); // a round of reads
+        assertThat(news.delay(request(FOLLOWER, 3, 5, 0, 5, 8), false)).isFalse(); // a probe
+        assertThat(news.delay(request(FOLLOWER, 4, 5, 0, 5, 8), false)).isFalse(); // another term's first
+        assertThat(news.delay(request(new MemberId(0, 4), 4, 0, 0, 0, 0), false))
                 .isFalse(); // the first of all
     }
 
@@ -160,8 +160,8 @@ final class CommitIndexCoalescerTest {
     void whatIsReleasedIsSentOnce() {
         AppendRequest first = newsOf(FOLLOWER, 12, 12);
         AppendRequest second = newsOf(OTHER, 12, 12);
-        assertThat(news.holds(first, false)).isTrue();
-        assertThat(news.holds(second, false)).isTrue();
+        assertThat(news.delay(first, false)).isTrue();
+        assertThat(news.delay(second, false)).isTrue();
         news.release();
         assertThat(sent).containsExactly(first, second);
         news.release();
@@ -171,7 +171,7 @@ final class CommitIndexCoalescerTest {
 
     @Test
     void nothingIsSentAfterTheEnd() {
-        assertThat(news.holds(newsOf(FOLLOWER, 12, 12), false)).isTrue();
+        assertThat(news.delay(newsOf(FOLLOWER, 12, 12), false)).isTrue();
         news.clear();
         news.release();
         loop.pass(10_000);

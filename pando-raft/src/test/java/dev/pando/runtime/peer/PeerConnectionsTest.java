@@ -3,10 +3,11 @@ package dev.pando.runtime.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.EventLoop;
 import dev.pando.runtime.ManualLoop;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
@@ -14,6 +15,8 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +34,19 @@ final class PeerConnectionsTest {
 
     private final ManualLoop loop = new ManualLoop();
     private final List<Attempt> attempts = new ArrayList<>();
-    private final PeerConnections links = new PeerConnections(new OneOther(), new IncarnationRegistry());
     private int clusterLevel = 1;
+    private final PeerConnections links = new PeerConnections(
+            node(),
+            new IncarnationRegistry(),
+            List.of("elsewhere:1"),
+            () -> new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(64), new SplittableRandom(1)),
+            (member, address, handler) -> connect(address, handler),
+            () -> clusterLevel,
+            unreachable -> {},
+            (from, packet) -> {
+                throw new UnsupportedOperationException();
+            },
+            connected -> {});
 
     /** A connection that is being opened, or is open. */
     private static final class Attempt implements Connection {
@@ -65,73 +79,24 @@ final class PeerConnectionsTest {
         }
     }
 
-    private final class OneOther implements PeerConnections.Wiring {
-        @Override
-        public EventLoop loop() {
-            return loop;
-        }
+    /** The part of a node that the connections use. Any other call fails the test, including a stop of the member. */
+    private NodeContext node() {
+        InvocationHandler node = (proxy, method, arguments) -> switch (method.getName()) {
+            case "loop" -> loop;
+            case "self" -> SELF;
+            case "group" -> 0L;
+            case "log" -> new MemberLogger(0);
+            case "configuration" -> Configuration.of(OTHER).atLevel(clusterLevel);
+            default -> throw new AssertionError("Unexpected call: " + method);
+        };
+        return (NodeContext)
+                Proxy.newProxyInstance(NodeContext.class.getClassLoader(), new Class<?>[] {NodeContext.class}, node);
+    }
 
-        @Override
-        public MemberId self() {
-            return SELF;
-        }
-
-        @Override
-        public long group() {
-            return 0;
-        }
-
-        @Override
-        public Connection connect(MemberId member, String address, ConnectionHandler handler) {
-            Attempt attempt = new Attempt(address, handler);
-            attempts.add(attempt);
-            return attempt;
-        }
-
-        @Override
-        public void received(Connection connection, MemberId from, Packet packet) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void unreachable(MemberId member) {
-            // nothing was sent
-        }
-
-        @Override
-        public void reachable(MemberId member) {
-            // nothing waits for it
-        }
-
-        @Override
-        public void isCopy(String detail) {
-            throw new AssertionError(detail);
-        }
-
-        @Override
-        public int level() {
-            return clusterLevel;
-        }
-
-        @Override
-        public int committedLevel() {
-            return clusterLevel;
-        }
-
-        @Override
-        public List<String> hints() {
-            return List.of("elsewhere:1");
-        }
-
-        @Override
-        public MemberLogger log() {
-            return new MemberLogger(0);
-        }
-
-        @Override
-        public Backoff backoff() {
-            return new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(64), new SplittableRandom(1));
-        }
+    private Connection connect(String address, ConnectionHandler handler) {
+        Attempt attempt = new Attempt(address, handler);
+        attempts.add(attempt);
+        return attempt;
     }
 
     private Attempt last() {

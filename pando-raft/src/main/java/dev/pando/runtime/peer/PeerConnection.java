@@ -1,0 +1,253 @@
+package dev.pando.runtime.peer;
+
+import dev.pando.InvalidDataException;
+import dev.pando.core.Event;
+import dev.pando.core.membership.Server;
+import dev.pando.core.message.Message;
+import dev.pando.internal.EventLoop;
+import dev.pando.internal.LogThrottle;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.transport.Backoff;
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/** The outbound connection to one member, reopened with back-off whenever it is lost. Runs on the node's loop. */
+final class PeerConnection implements ConnectionHandler {
+    /** How long a running connection attempt may continue before a new one replaces it. */
+    private static final long GRACE_NANOS = 500_000_000;
+
+    private final NodeContext node;
+    private final PeerConnections peers;
+    private final Server server;
+    private final Backoff backoff;
+    private final RttEstimator roundTrip;
+    private final LogThrottle throttle;
+
+    private @Nullable Connection connection;
+    private boolean open;
+    private boolean closed;
+
+    /** Connection attempts since the connection was last open. */
+    private int attempts;
+
+    private int priority;
+    private int level;
+
+    /** The address of the last attempt. */
+    private String dialledAddress = "";
+
+    /** The address that the peer has reportedly moved to; null if there is none. */
+    private @Nullable String reportedAddress;
+
+    /** Why the peer rejects this member until a version or an option changes; null if it does not. */
+    private @Nullable String rejection;
+
+    /** Whether this member closed the connection in order to reopen it at once. */
+    private boolean isReconnecting;
+
+    /** The timer of the next attempt; null while the connection is open or being opened. */
+    private EventLoop.@Nullable Timer retryTimer;
+
+    PeerConnection(NodeContext node, PeerConnections peers, Server server, Backoff backoff) {
+        this.node = node;
+        this.peers = peers;
+        this.server = server;
+        this.backoff = backoff;
+        this.roundTrip = new RttEstimator(node.loop());
+        this.throttle = new LogThrottle(node.loop());
+    }
+
+    Server server() {
+        return server;
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    /** The peer's leader priority; 0 unless the connection is open. */
+    int priority() {
+        return open ? priority : 0;
+    }
+
+    /** The highest protocol level that both ends support; 0 unless the connection is open. */
+    int level() {
+        return open ? level : 0;
+    }
+
+    RttEstimator roundTrip() {
+        return roundTrip;
+    }
+
+    /** Describes the peer's lasting rejection of this member; empty if there is none. */
+    String describeRejection() {
+        return rejection == null
+                ? ""
+                : " Member " + server.id().brief() + " at " + server.address() + " rejects this member: " + rejection;
+    }
+
+    /** Dials the member, alternating between its known address and the hinted ones. */
+    void connect() {
+        retryTimer = null;
+        if (!closed) {
+            List<String> hints = new ArrayList<>(peers.hints);
+            if (reportedAddress != null) {
+                hints.add(0, reportedAddress);
+            }
+            int position = attempts++ % (2 * hints.size() + 1);
+            dialledAddress = position % 2 == 0 ? server.address() : hints.get(position / 2);
+            connection = peers.connector.connect(server.id(), dialledAddress, this);
+        }
+    }
+
+    void reportedAt(String address) {
+        reportedAddress = address.equals(server.address()) ? null : address;
+    }
+
+    /**
+     * Skips the back-off because the member has just connected to this one. A leader receives forwarded requests
+     * only over this outbound connection.
+     */
+    void connectNow() {
+        if (open) {
+            return;
+        }
+        backoff.reset();
+        attempts = 0;
+        if (retryTimer != null) {
+            retryTimer.cancel();
+            connect();
+            return;
+        }
+        Connection attempt = connection; // may be dialling another address, or have begun during the outage
+        node.loop().schedule(GRACE_NANOS, () -> {
+            if (!open && !closed && connection != null && connection.equals(attempt)) {
+                reconnect();
+            }
+        });
+    }
+
+    void reconnect() {
+        if (connection != null) {
+            isReconnecting = true;
+            drop(connection);
+        }
+    }
+
+    boolean send(Packet packet) {
+        if (!open || connection == null) {
+            return false;
+        }
+        if (peers.buffer(connection, packet)) {
+            return true;
+        }
+        // The connection is lost or the peer is not reading, so recent messages may be lost. Dropping the
+        // connection reports that once instead of on every send.
+        drop(connection);
+        return false;
+    }
+
+    private void drop(Connection lost) {
+        open = false;
+        lost.close();
+        peers.step.accept(new Event.Unreachable(server.id()));
+    }
+
+    void closeBelow(int clusterLevel) {
+        if (open && connection != null && level < clusterLevel) {
+            drop(connection);
+        }
+    }
+
+    @Override
+    public void opened(Connection opened, Verdict.Welcome welcome) {
+        if (welcome.level() < peers.clusterLevel()) {
+            opened.close(); // the level was raised during the handshake
+            return;
+        }
+        backoff.reset();
+        roundTrip.abandon();
+        throttle.reset();
+        attempts = 0;
+        open = !closed;
+        if (open) {
+            rejection = null;
+            priority = welcome.priority();
+            level = welcome.level();
+            peers.incarnations.connected(server.id(), welcome.incarnation());
+            peers.inbound.closeUnlessFrom(server.id(), welcome.incarnation());
+            peers.onConnected.accept(server.id());
+        }
+    }
+
+    @Override
+    public void received(Connection from, long group, Packet packet) {
+        if (!closed && group == node.group()) {
+            if (packet instanceof Packet.Raft raft && raft.message() instanceof Message.AppendResponse response) {
+                roundTrip.received(response.success(), response.index());
+            }
+            peers.onResponse.accept(server.id(), packet);
+        }
+    }
+
+    @Override
+    public void closed(Connection old, CloseReason reason) {
+        boolean wasOpen = open;
+        open = false;
+        connection = null;
+        if (closed) {
+            return;
+        }
+        if (isReconnecting) {
+            isReconnecting = false;
+            connect();
+            return;
+        }
+        peers.incarnations.disconnected(server.id());
+        if (reason.refusal() == Verdict.Code.COPY) {
+            node.fail(new InvalidDataException(reason.detail()
+                    + " This process has stopped. To add another member, join with an empty data directory."));
+            return;
+        }
+        rejection = needsOperator(reason) ? reason.detail() : null;
+        logFailure(reason);
+        if (wasOpen) {
+            peers.step.accept(new Event.Unreachable(server.id()));
+        }
+        retryTimer = node.loop().schedule(backoff.nextDelayNanos(), this::connect);
+    }
+
+    /** Logs a failed attempt, at growing intervals. Failures at hinted addresses are expected and not logged. */
+    private void logFailure(CloseReason reason) {
+        if (dialledAddress.equals(server.address()) && throttle.isDue()) {
+            node.log()
+                    .say(
+                            needsOperator(reason) ? Level.WARN : Level.INFO,
+                            null,
+                            "No connection to member {} at {}: {}",
+                            server.id().brief(),
+                            server.address(),
+                            reason.detail());
+        }
+    }
+
+    /** Whether the rejection lasts until an operator changes a version or an option. */
+    private static boolean needsOperator(CloseReason reason) {
+        return reason.refusal() == Verdict.Code.LEVEL || reason.refusal() == Verdict.Code.OPTIONS;
+    }
+
+    void close() {
+        closed = true;
+        open = false;
+        peers.incarnations.disconnected(server.id());
+        if (connection != null) {
+            connection.close();
+        }
+    }
+}
