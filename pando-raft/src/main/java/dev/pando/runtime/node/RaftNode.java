@@ -157,7 +157,21 @@ public final class RaftNode implements NodeContext, SnapshotListener {
                 this::persisted,
                 this::send,
                 this::storageFailed);
-        this.peers = new PeerConnections(new PeerWiring(this, parts), processes);
+        this.peers = new PeerConnections(
+                this,
+                processes,
+                parts.hints(),
+                parts.backoffs(),
+                (member, address, handler) -> dialer().connectAsMember(member, address, handler),
+                () -> level().committed(),
+                this::step,
+                (from, packet) -> packetRouter().answered(from, packet),
+                member -> {
+                    if (member.equals(core.leader())) {
+                        memberSession().leaderChanged();
+                        requests().leaderReachable();
+                    }
+                });
         this.level = new ProtocolLevelManager(this, peers, parts.highestLevel());
         this.dialer = new PeerDialer(this, parts, level);
         this.repairCoordinator = new RepairCoordinator(this, parts, monitor, dialer, this, this::machines);
