@@ -10,7 +10,7 @@ import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Connection;
@@ -303,7 +303,7 @@ public final class AppendRouter {
         }
         SessionTable table = admission;
         if (table == null || isTransferring()) {
-            long bytes = PeerConnections.weight(append);
+            long bytes = LoopHandlers.weight(append);
             if (!waitUntilReady(bytes, () -> propose(append, sender, back))) {
                 back.accept(refusal(append, busy("The leader is changing or has just changed; retry."), 0));
             }

@@ -3,7 +3,7 @@ package dev.pando.runtime.node;
 import dev.pando.Roster;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.runtime.session.ClientConnection;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -189,7 +189,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     private static ConnectionHandler handler(
             RaftNode here, RemotePrincipal caller, Connection wrapped, UnaryOperator<Packet> translate) {
         here.loop().execute(() -> here.packetRouter().opened(caller, wrapped));
-        return PeerConnections.on(here.loop(), new ConnectionHandler() {
+        return LoopHandlers.on(here.loop(), new ConnectionHandler() {
             @Override
             public void opened(Connection opened, Verdict.Welcome welcome) {
                 // Called only on the side that initiated the connection.

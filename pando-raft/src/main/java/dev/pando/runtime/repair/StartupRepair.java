@@ -11,7 +11,7 @@ import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
-import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.directory.DataDirectory;
@@ -284,7 +284,7 @@ public final class StartupRepair {
 
         @Override
         public Connection connect(String address, ConnectionHandler handler) {
-            return environment.transport().connect(address, hello, PeerConnections.on(loop, handler));
+            return environment.transport().connect(address, hello, LoopHandlers.on(loop, handler));
         }
 
         @Override
@@ -400,7 +400,7 @@ public final class StartupRepair {
         private EventLoop.@Nullable Timer timeout;
 
         Peer(String address) {
-            connection = environment.transport().connect(address, hello, PeerConnections.on(loop, this));
+            connection = environment.transport().connect(address, hello, LoopHandlers.on(loop, this));
         }
 
         void ask(LogRepair.Missing wanted) {

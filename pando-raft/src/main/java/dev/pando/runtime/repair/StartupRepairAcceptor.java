@@ -4,7 +4,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.EventLoop;
-import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.directory.Identity;
 import dev.pando.transport.Connection;
@@ -64,7 +64,7 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
 
     @Override
     public ConnectionHandler accepted(Connection connection, Hello hello) {
-        return PeerConnections.on(loop, new ConnectionHandler() {
+        return LoopHandlers.on(loop, new ConnectionHandler() {
             @Override
             public void opened(Connection opened, Verdict.Welcome welcome) {
                 // Called only on the side that opened the connection.
