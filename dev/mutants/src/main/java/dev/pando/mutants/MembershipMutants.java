@@ -258,8 +258,8 @@ final class MembershipMutants {
                     RAFT.edit("runtime/membership/ConfigChangeQueue", "if (incarnation == null) {", "if (false) {"),
                     RAFT.edit(
                             "runtime/membership/ConfigChangeQueue",
-                            "Long incarnation = answer.incarnation();",
-                            "long incarnation = answer.incarnation() == null ? 0 : answer.incarnation();")),
+                            "Long incarnation = probe.incarnation();",
+                            "long incarnation = probe.incarnation() == null ? 0 : probe.incarnation();")),
             Mutant.of(
                     "l1-moved-members-hear-of-nothing",
                     "Nobody speaks to a member that has moved before its address is noted.",

@@ -53,15 +53,15 @@ final class ReadMutants {
                     "A lease lasts from when a quorum's answers have come, however long they took.",
                     RAFT.edit(
                             "runtime/read/ReadIndexHandler",
-                            "lease.confirmed(askedTerm, askedNanos);",
-                            "lease.confirmed(askedTerm, node.loop().nanoTime());")),
+                            "lease.extend(roundTerm, roundStartNanos);",
+                            "lease.extend(roundTerm, node.loop().nanoTime());")),
             Mutant.of(
                     "s20-lease-allows-for-no-drift",
                     "A lease is as long as an election timeout by the leader's own clock.",
                     RAFT.edit(
                             "runtime/read/LeaderLease",
-                            "lengthNanos = (electionTicks - 1) * (tickMs * 1_000_000L) / 10 * 9;",
-                            "lengthNanos = electionTicks * (tickMs * 1_000_000L);")),
+                            "durationNanos = (electionTicks - 1) * (tickMs * 1_000_000L) / 10 * 9;",
+                            "durationNanos = electionTicks * (tickMs * 1_000_000L);")),
             Mutant.of(
                     "s20-lease-outlives-an-order-to-campaign",
                     "A leader that has told another one to campaign, which gets votes at once, goes on by its lease.",

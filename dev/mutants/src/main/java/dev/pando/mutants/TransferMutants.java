@@ -52,8 +52,9 @@ final class TransferMutants {
             Mutant.of(
                     "s11-transfer-is-answered-when-it-begins",
                     "Whoever asks for a transfer is told that it has come about when the target is ordered to campaign.",
-                    RAFT.edit("runtime/leadership/LeadershipTransfers", "begun.target = transferring.target();", """
-                            answer(begun, new Packet.Transferred(request.requestId(), node.term(), transferring.target()));
+                    RAFT.edit(
+                            "runtime/leadership/LeadershipTransfers", "transfer.target = transferring.target();", """
+                            complete(transfer, new Packet.Transferred(request.requestId(), node.term(), transferring.target()));
                             """)),
             Mutant.of(
                     "s24-transfer-to-anybody-is-asked-for-twice",

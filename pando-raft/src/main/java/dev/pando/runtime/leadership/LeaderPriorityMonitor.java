@@ -43,11 +43,11 @@ public final class LeaderPriorityMonitor {
         if (preferred != null) {
             ticks = 0;
             node.log().info("Transferring leadership to member {}, which has a higher priority.", preferred.brief());
-            node.ask(id -> new Event.Transfer(id, preferred), this::answered);
+            node.ask(id -> new Event.Transfer(id, preferred), this::onOutcome);
         }
     }
 
-    private void answered(Outcome outcome) {
+    private void onOutcome(Outcome outcome) {
         if (outcome instanceof Outcome.Refused refused) {
             node.log().info("The leadership transfer was rejected: {}", refused.detail());
         }

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * change, because that is what they wait for. Runs on the node's event loop.
  */
 public final class LeadershipTransfers {
-    private static final int MAX_WAITING = 1000;
+    private static final int MAX_PENDING = 1000;
 
     /** One election timeout for the target to take over, and up to two to elect another member if the target fails. */
     private static final int DEADLINE_ELECTION_TIMEOUTS = 3;
 
     private final NodeContext node;
     private final List<Pending> pending = new ArrayList<>();
-    private long now;
+    private long currentTick;
 
     /** A transfer request that has no response yet. */
     private static final class Pending {
@@ -32,15 +32,15 @@ public final class LeadershipTransfers {
         final Consumer<Packet> reply;
 
         /** The leader when the request began; {@code term} is its term. */
-        final MemberId from;
+        final MemberId formerLeader;
 
         final long term;
 
         /** The tick at which the request times out. */
-        final long untilTick;
+        final long deadlineTick;
 
         /** The request id used to forward the request to the leader; 0 if this member was the leader. */
-        long forwardedAs;
+        long forwardedId;
 
         /** The target that the local Raft core chose; null until it has chosen, and for a forwarded request. */
         @Nullable MemberId target;
@@ -48,12 +48,12 @@ public final class LeadershipTransfers {
         /** The former leader's response, held until this member observes the same outcome. */
         Packet.@Nullable Transferred leaderReply;
 
-        Pending(Packet.Transfer request, Consumer<Packet> reply, MemberId from, long term, long untilTick) {
+        Pending(Packet.Transfer request, Consumer<Packet> reply, MemberId formerLeader, long term, long deadlineTick) {
             this.request = request;
             this.reply = reply;
-            this.from = from;
+            this.formerLeader = formerLeader;
             this.term = term;
-            this.untilTick = untilTick;
+            this.deadlineTick = deadlineTick;
         }
     }
 
@@ -65,8 +65,8 @@ public final class LeadershipTransfers {
         MemberId leader = node.core().leader();
         if (leader == null) {
             reply.accept(new Packet.Refused(request.requestId(), node.refusals().noLeader()));
-        } else if (pending.size() == MAX_WAITING) {
-            reply.accept(refused(
+        } else if (pending.size() == MAX_PENDING) {
+            reply.accept(rejected(
                     request, Packet.Refusal.Code.BUSY, "Too many leadership transfers are pending. Retry later."));
         } else if (node.leads()) {
             begin(request, reply);
@@ -82,18 +82,18 @@ public final class LeadershipTransfers {
             reply.accept(new Packet.Transferred(request.requestId(), node.term(), node.self()));
             return;
         }
-        Pending begun = add(request, reply, node.self(), DEADLINE_ELECTION_TIMEOUTS);
+        Pending transfer = add(request, reply, node.self(), DEADLINE_ELECTION_TIMEOUTS);
         node.ask(id -> new Event.Transfer(id, request.target()), outcome -> {
             if (outcome instanceof Outcome.Transferring transferring) {
-                begun.target = transferring.target();
+                transfer.target = transferring.target();
             } else if (outcome instanceof Outcome.Refused refused) {
-                answer(begun, new Packet.Refused(request.requestId(), refusal(refused)));
+                complete(transfer, new Packet.Refused(request.requestId(), rejection(refused)));
             }
         });
     }
 
     /** Maps a rejection by the Raft core. It is retryable unless the target is unreachable, which the user must fix. */
-    private Packet.Refusal refusal(Outcome.Refused refused) {
+    private Packet.Refusal rejection(Outcome.Refused refused) {
         return refused.reason() == Outcome.Reason.UNREACHABLE
                 ? new Packet.Refusal(Packet.Refusal.Code.INVALID, null, refused.detail())
                 : node.refusals().refusal(refused);
@@ -105,121 +105,125 @@ public final class LeadershipTransfers {
             reply.accept(new Packet.Refused(request.requestId(), node.refusals().noLeader()));
             return;
         }
-        add(request, reply, leader, DEADLINE_ELECTION_TIMEOUTS + 1).forwardedAs = id;
+        add(request, reply, leader, DEADLINE_ELECTION_TIMEOUTS + 1).forwardedId = id;
     }
 
-    private Pending add(Packet.Transfer request, Consumer<Packet> reply, MemberId from, int electionTimeouts) {
-        long untilTick = now + (long) electionTimeouts * node.electionTicks();
-        Pending added = new Pending(request, reply, from, node.term(), untilTick);
+    private Pending add(Packet.Transfer request, Consumer<Packet> reply, MemberId formerLeader, int electionTimeouts) {
+        long deadlineTick = currentTick + (long) electionTimeouts * node.electionTicks();
+        Pending added = new Pending(request, reply, formerLeader, node.term(), deadlineTick);
         pending.add(added);
         return added;
     }
 
     /** Handles a response from the leader. Returns false if it belongs to no forwarded transfer. */
-    public boolean answered(Packet answer) {
-        if (answer instanceof Packet.Transferred transferred) {
-            Pending asked = asked(transferred.requestId());
-            if (asked != null) {
-                asked.leaderReply = transferred;
-                settle(asked);
+    public boolean answered(Packet response) {
+        if (response instanceof Packet.Transferred transferred) {
+            Pending forwarded = findForwarded(transferred.requestId());
+            if (forwarded != null) {
+                forwarded.leaderReply = transferred;
+                completeIfDecided(forwarded);
             }
-            return asked != null;
-        } else if (answer instanceof Packet.Refused refused) {
-            Pending asked = asked(refused.requestId());
-            if (asked != null) {
-                answer(asked, new Packet.Refused(asked.request.requestId(), refused.refusal()));
+            return forwarded != null;
+        } else if (response instanceof Packet.Refused refused) {
+            Pending forwarded = findForwarded(refused.requestId());
+            if (forwarded != null) {
+                complete(forwarded, new Packet.Refused(forwarded.request.requestId(), refused.refusal()));
             }
-            return asked != null;
+            return forwarded != null;
         }
         return false;
     }
 
-    private @Nullable Pending asked(long id) {
+    private @Nullable Pending findForwarded(long id) {
         return pending.stream()
-                .filter(p -> p.forwardedAs == id && id != 0)
+                .filter(transfer -> transfer.forwardedId == id && id != 0)
                 .findFirst()
                 .orElse(null);
     }
 
     /** Completes the requests that a change of term or leader has decided. */
     public void leaderChanged() {
-        List.copyOf(pending).forEach(this::settle);
+        List.copyOf(pending).forEach(this::completeIfDecided);
     }
 
     /** Completes the request if its outcome is known and this member knows the new leader. */
-    private void settle(Pending p) {
+    private void completeIfDecided(Pending transfer) {
         MemberId leader = node.core().leader();
-        Packet.Transferred leaderReply = p.leaderReply;
-        boolean isSeen = leader != null && node.term() >= (leaderReply == null ? p.term + 1 : leaderReply.term());
-        if (leaderReply != null && (isSeen || leaderReply.leader() == null)) {
-            answer(p, new Packet.Transferred(p.request.requestId(), leaderReply.term(), leaderReply.leader()));
-        } else if (leader != null && isSeen) {
-            answer(p, outcome(p, leader));
+        Packet.Transferred leaderReply = transfer.leaderReply;
+        boolean isObserved =
+                leader != null && node.term() >= (leaderReply == null ? transfer.term + 1 : leaderReply.term());
+        if (leaderReply != null && (isObserved || leaderReply.leader() == null)) {
+            complete(transfer, reportedOutcome(transfer));
+        } else if (leader != null && isObserved) {
+            complete(transfer, outcome(transfer, leader));
         }
     }
 
-    private Packet outcome(Pending p, MemberId leader) {
-        boolean isWanted = p.request.target() == null ? !leader.equals(p.from) : leader.equals(p.request.target());
-        if (isWanted) {
-            return new Packet.Transferred(p.request.requestId(), node.term(), leader);
-        } else if (leader.equals(p.from)) {
-            return refused(
-                    p.request,
+    private Packet outcome(Pending transfer, MemberId leader) {
+        boolean isSuccess = transfer.request.target() == null
+                ? !leader.equals(transfer.formerLeader)
+                : leader.equals(transfer.request.target());
+        if (isSuccess) {
+            return new Packet.Transferred(transfer.request.requestId(), node.term(), leader);
+        } else if (leader.equals(transfer.formerLeader)) {
+            return rejected(
+                    transfer.request,
                     Packet.Refusal.Code.INVALID,
                     "The leadership transfer failed: member " + leader.brief() + " was re-elected.");
         }
-        return refused(
-                p.request,
+        return rejected(
+                transfer.request,
                 Packet.Refusal.Code.BUSY,
                 "Member " + leader.brief() + " was elected instead of the transfer target. Retry the transfer.");
     }
 
     public void tick() {
-        now++;
-        for (Pending p : List.copyOf(pending)) {
-            MemberId target = p.target;
-            if (target != null && isAborted(p, target)) {
-                answer(p, tookTooLong(p.request, target));
-            } else if (p.untilTick <= now) {
-                answer(p, unknown(p));
+        currentTick++;
+        for (Pending transfer : List.copyOf(pending)) {
+            MemberId target = transfer.target;
+            if (target != null && isAborted(transfer, target)) {
+                complete(transfer, timedOut(transfer.request, target));
+            } else if (transfer.deadlineTick <= currentTick) {
+                complete(transfer, reportedOutcome(transfer));
             }
         }
     }
 
     /** Whether the Raft core has aborted the transfer and this member is still the leader. */
-    private boolean isAborted(Pending p, MemberId target) {
+    private boolean isAborted(Pending transfer, MemberId target) {
         return node.leads()
-                && node.term() == p.term
+                && node.term() == transfer.term
                 && !target.equals(node.core().transferTarget());
     }
 
-    private Packet tookTooLong(Packet.Transfer request, MemberId target) {
-        return refused(
+    private Packet timedOut(Packet.Transfer request, MemberId target) {
+        return rejected(
                 request,
                 Packet.Refusal.Code.INVALID,
                 "Member " + target.brief() + " did not take over within " + node.electionTimeoutMs() + " ms; member "
                         + node.self().brief() + " is still the leader.");
     }
 
-    /** Completes all pending requests when the member stops. The outcome is unknown unless the leader reported it. */
+    /** Completes all pending requests when the member stops. */
     public void close() {
-        List.copyOf(pending).forEach(p -> answer(p, unknown(p)));
+        List.copyOf(pending).forEach(transfer -> complete(transfer, reportedOutcome(transfer)));
     }
 
-    private Packet unknown(Pending p) {
-        Packet.Transferred leaderReply = p.leaderReply;
+    /** Returns the outcome that the former leader reported, or an unknown outcome if it reported none. */
+    private Packet reportedOutcome(Pending transfer) {
+        Packet.Transferred leaderReply = transfer.leaderReply;
         return leaderReply == null
-                ? new Packet.Transferred(p.request.requestId(), node.term(), null)
-                : new Packet.Transferred(p.request.requestId(), leaderReply.term(), leaderReply.leader());
+                ? new Packet.Transferred(transfer.request.requestId(), node.term(), null)
+                : new Packet.Transferred(transfer.request.requestId(), leaderReply.term(), leaderReply.leader());
     }
 
-    private void answer(Pending p, Packet answer) {
-        if (pending.remove(p)) {
-            p.reply.accept(answer);
+    private void complete(Pending transfer, Packet response) {
+        if (pending.remove(transfer)) {
+            transfer.reply.accept(response);
         }
     }
 
-    private Packet.Refused refused(Packet.Transfer request, Packet.Refusal.Code code, String detail) {
+    private static Packet.Refused rejected(Packet.Transfer request, Packet.Refusal.Code code, String detail) {
         return new Packet.Refused(request.requestId(), new Packet.Refusal(code, null, detail));
     }
 }

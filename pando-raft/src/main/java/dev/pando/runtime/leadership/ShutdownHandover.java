@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShutdownHandover {
     private final NodeContext node;
-    private final MemberSession ownSession;
+    private final MemberSession memberSession;
     private final LeaderRequests leaderRequests;
     private final PeerConnections peers;
     private int ticksLeft;
-    private boolean isHandingOver;
+    private boolean isTransferring;
 
     public ShutdownHandover(
-            NodeContext node, MemberSession ownSession, LeaderRequests leaderRequests, PeerConnections peers) {
+            NodeContext node, MemberSession memberSession, LeaderRequests leaderRequests, PeerConnections peers) {
         this.node = node;
-        this.ownSession = ownSession;
+        this.memberSession = memberSession;
         this.leaderRequests = leaderRequests;
         this.peers = peers;
         this.ticksLeft = node.electionTicks();
@@ -35,7 +35,7 @@ public final class ShutdownHandover {
     /** Stops the node, either immediately or after the transfer. */
     public void begin() {
         if (successor() != null) {
-            ownSession.refuseMore("The member is closing.");
+            memberSession.refuseMore("The member is closing.");
         }
         proceed();
     }
@@ -49,14 +49,14 @@ public final class ShutdownHandover {
     }
 
     private void proceed() {
-        MemberId successor = isHandingOver ? node.core().transferTarget() : successor();
+        MemberId successor = isTransferring ? node.core().transferTarget() : successor();
         boolean isLost = successor != null && !peers.isOpen(successor);
-        if (isLost || (successor == null && !isHandingOver)) {
+        if (isLost || (successor == null && !isTransferring)) {
             node.stop(null);
-        } else if (!isHandingOver && ownSession.isIdle()) {
-            isHandingOver = true;
+        } else if (!isTransferring && memberSession.isIdle()) {
+            isTransferring = true;
             Packet.Transfer request = new Packet.Transfer(node.nextRequestId(), successor, false);
-            leaderRequests.handle(request, answer -> node.stop(null)); // stop whether or not it succeeded
+            leaderRequests.handle(request, response -> node.stop(null)); // stop whether or not it succeeded
         }
     }
 

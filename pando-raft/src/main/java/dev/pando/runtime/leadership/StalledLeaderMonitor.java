@@ -13,16 +13,16 @@ public final class StalledLeaderMonitor {
     private final NodeContext node;
 
     /** The start time of the current disk write, which identifies that write. */
-    private long sinceNanos;
+    private long writeStartNanos;
 
     /**
      * Approximately the last log index when that write began. Any later entry that is committed was made durable by the
      * followers alone.
      */
-    private long lastIndexThen;
+    private long lastIndexAtWriteStart;
 
     private long commitIndex;
-    private long committedNanos;
+    private long lastCommitNanos;
 
     /**
      * The earliest time for the next transfer attempt. The target may need to catch up first, and callers are served
@@ -33,37 +33,41 @@ public final class StalledLeaderMonitor {
     /** Whether the transfer has been logged for the current write. */
     private boolean isLogged;
 
-    private boolean isNeeded;
+    private boolean isCommitStalled;
 
     public StalledLeaderMonitor(NodeContext node) {
         this.node = node;
-        this.committedNanos = node.loop().nanoTime();
-        this.nextAttemptNanos = committedNanos;
+        this.lastCommitNanos = node.loop().nanoTime();
+        this.nextAttemptNanos = lastCommitNanos;
     }
 
     /**
      * Checks for a stalled disk.
      *
-     * @param nanos how long the current write has waited for the disk or for disk space; 0 if none is waiting
-     * @param since when the current write began
+     * @param waitedNanos how long the current write has waited for the disk or for disk space; 0 if none is waiting
+     * @param startNanos when the current write began
      */
-    public void tick(long nanos, long since) {
+    public void tick(long waitedNanos, long startNanos) {
         long now = node.loop().nanoTime();
         if (node.commitIndex() != commitIndex) {
             commitIndex = node.commitIndex();
-            committedNanos = now;
+            lastCommitNanos = now;
         }
-        if (!node.leads() || nanos == 0 || since != sinceNanos) {
-            sinceNanos = since;
-            lastIndexThen = node.core().lastIndex();
+        if (!node.leads() || waitedNanos == 0 || startNanos != writeStartNanos) {
+            writeStartNanos = startNanos;
+            lastIndexAtWriteStart = node.core().lastIndex();
             isLogged = false;
         }
-        long timeout = node.electionTimeoutNanos();
-        isNeeded = node.leads()
+        long timeoutNanos = node.electionTimeoutNanos();
+        isCommitStalled = node.leads()
                 && commitIndex < node.core().lastIndex()
-                && Math.min(nanos, now - committedNanos) > timeout; // the followers had enough time to commit
-        if (node.leads() && nanos > timeout / 2 && areFollowersProgressing() && now - nextAttemptNanos >= 0) {
-            nextAttemptNanos = now + 2 * timeout; // an attempt takes at most one timeout
+                && Math.min(waitedNanos, now - lastCommitNanos)
+                        > timeoutNanos; // the followers had enough time to commit
+        if (node.leads()
+                && waitedNanos > timeoutNanos / 2
+                && areFollowersProgressing()
+                && now - nextAttemptNanos >= 0) {
+            nextAttemptNanos = now + 2 * timeoutNanos; // an attempt takes at most one timeout
             transferLeadership();
         }
     }
@@ -73,7 +77,7 @@ public final class StalledLeaderMonitor {
      * durable index is compared instead.
      */
     private boolean areFollowersProgressing() {
-        return commitIndex > lastIndexThen
+        return commitIndex > lastIndexAtWriteStart
                 || (node.isFarBehind() && commitIndex > node.core().durableIndex());
     }
 
@@ -84,15 +88,15 @@ public final class StalledLeaderMonitor {
         }
         boolean isFirst = !isLogged;
         isLogged = true;
-        node.ask(id -> new Event.Transfer(id, null), outcome -> answered(outcome, isFirst));
+        node.ask(id -> new Event.Transfer(id, null), outcome -> onOutcome(outcome, isFirst));
     }
 
     /** Whether commits are stalled because the followers can't form a quorum without this leader's disk. */
     public boolean isNeeded() {
-        return isNeeded;
+        return isCommitStalled;
     }
 
-    private void answered(Outcome outcome, boolean isFirst) {
+    private void onOutcome(Outcome outcome, boolean isFirst) {
         if (isFirst && outcome instanceof Outcome.Refused refused) {
             node.log().info("The leadership transfer was rejected: {}", refused.detail());
         }

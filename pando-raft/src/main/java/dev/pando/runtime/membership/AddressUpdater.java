@@ -44,32 +44,32 @@ public final class AddressUpdater {
         }
         isRequestInFlight = true;
         attempts++;
-        Server here = new Server(node.self(), node.advertised());
+        Server self = new Server(node.self(), node.advertised());
         if (attempts % 2 == 1) {
             int highestLevel = levels.highest();
             leaderRequests.handle(
-                    new Packet.Join(node.nextRequestId(), here, false, null, highestLevel, false), this::onResponse);
+                    new Packet.Join(node.nextRequestId(), self, false, null, highestLevel, false), this::onResponse);
         } else {
             // The leader may have moved too, so that neither can reach the other. Other members know its address.
-            leaderRequests.joinThroughAnybody(here, attempts / 2, this::onResponse);
+            leaderRequests.joinThroughAnybody(self, attempts / 2, this::onResponse);
         }
     }
 
-    private void onResponse(Packet answer) {
+    private void onResponse(Packet response) {
         isRequestInFlight = false;
-        boolean isRefused = answer instanceof Packet.Refused refused && isRefused(refused.refusal());
-        backoffTicks = isRefused ? node.electionTicks() : node.electionTicks() / 4;
+        boolean isRejected = response instanceof Packet.Refused refused && isRejection(refused.refusal());
+        backoffTicks = isRejected ? node.electionTicks() : node.electionTicks() / 4;
     }
 
     /** Returns whether the update was rejected, as opposed to no leader being available. Logs each new reason once. */
-    private boolean isRefused(Packet.Refusal refusal) {
-        boolean isWait =
-                refusal.code() == Packet.Refusal.Code.NO_LEADER || refusal.code() == Packet.Refusal.Code.NOT_LEADER;
-        if (!isWait && !refusal.detail().equals(lastRejection)) {
-            lastRejection = refusal.detail();
+    private boolean isRejection(Packet.Refusal rejection) {
+        boolean isLeaderMissing =
+                rejection.code() == Packet.Refusal.Code.NO_LEADER || rejection.code() == Packet.Refusal.Code.NOT_LEADER;
+        if (!isLeaderMissing && !rejection.detail().equals(lastRejection)) {
+            lastRejection = rejection.detail();
             node.log()
                     .warn("The cluster has not yet accepted the new address {}: {}", node.advertised(), lastRejection);
         }
-        return !isWait;
+        return !isLeaderMissing;
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the node's event loop.
  */
 public final class ConfigChangeQueue {
-    private static final int MAX_WAITING = 1000;
+    private static final int MAX_PENDING = 1000;
 
     /** How long a change may block the queue while it waits for new voters to catch up. */
     private static final int CATCH_UP_ELECTION_TIMEOUTS = 2;
@@ -44,7 +44,7 @@ public final class ConfigChangeQueue {
     private long deferredAtCommitIndex;
 
     /** How long the head of {@link #waiting} has been waiting for its new voters to catch up. */
-    private long unreadyTicks;
+    private long catchUpTicks;
 
     /** The log index of the head of {@link #waiting}; 0 if not appended. It commits in this leader's term or never. */
     private long appendedIndex;
@@ -58,16 +58,16 @@ public final class ConfigChangeQueue {
      * A pending membership change.
      *
      * @param join null unless this is a join request
-     * @param done builds the response from the index of the committed configuration
+     * @param response builds the response from the index of the committed configuration
      */
     private record PendingChange(
             long requestId,
             Reconfiguration change,
             Packet.@Nullable Join join,
-            LongFunction<Packet> done,
+            LongFunction<Packet> response,
             Consumer<Packet> reply) {
-        void refuse(Packet.Refusal refusal) {
-            reply.accept(new Packet.Refused(requestId, refusal));
+        void reject(Packet.Refusal rejection) {
+            reply.accept(new Packet.Refused(requestId, rejection));
         }
     }
 
@@ -111,15 +111,15 @@ public final class ConfigChangeQueue {
 
     /** Advances the queue. Called when a change may have committed or become possible. */
     public void proceed() {
-        answerCommitted();
+        completeCommitted();
         PendingChange first = waiting.peek();
-        boolean isTime = !deferred || node.commitIndex() > deferredAtCommitIndex;
-        if (first != null && appendedIndex == 0 && !submitted && isTime && node.leads()) {
+        boolean mayRetry = !deferred || node.commitIndex() > deferredAtCommitIndex;
+        if (first != null && appendedIndex == 0 && !submitted && mayRetry && node.leads()) {
             submit(first);
         }
     }
 
-    private void answerCommitted() {
+    private void completeCommitted() {
         PendingChange first = waiting.peek();
         if (first == null || appendedIndex == 0 || node.commitIndex() < appendedIndex) {
             return;
@@ -131,15 +131,15 @@ public final class ConfigChangeQueue {
         if (isAppendedJoint && committed.configuration().isJoint()) {
             return;
         }
-        takeFirst();
+        removeFirst();
         long index = isAppendedJoint ? committed.index() : appendedIndex;
         appendedIndex = 0;
-        first.reply().accept(first.done().apply(index));
+        first.reply().accept(first.response().apply(index));
     }
 
     public void tick() {
         deferred = false;
-        unreadyTicks++;
+        catchUpTicks++;
         proceed();
     }
 
@@ -148,30 +148,29 @@ public final class ConfigChangeQueue {
      * acknowledged first, because a leader that removes itself steps down as soon as the removal commits.
      */
     public void leaderChanged() {
-        answerCommitted();
+        completeCommitted();
         List<PendingChange> lost = List.copyOf(waiting);
         waiting.clear();
         submitted = false;
         appendedIndex = 0;
-        lost.forEach(pending -> pending.refuse(node.refusals().noLeader()));
+        lost.forEach(pending -> pending.reject(node.refusals().noLeader()));
     }
 
     private void add(PendingChange pending) {
-        if (waiting.size() == MAX_WAITING) {
-            pending.refuse(new Packet.Refusal(
-                    Packet.Refusal.Code.BUSY, null, "Too many membership changes are pending; retry later."));
+        if (waiting.size() == MAX_PENDING) {
+            pending.reject(busy("Too many membership changes are pending; retry later."));
             return;
         }
         if (waiting.isEmpty()) {
-            unreadyTicks = 0;
+            catchUpTicks = 0;
         }
         waiting.add(pending);
         proceed();
     }
 
-    private void takeFirst() {
+    private void removeFirst() {
         waiting.remove();
-        unreadyTicks = 0;
+        catchUpTicks = 0;
     }
 
     private void submit(PendingChange pending) {
@@ -180,9 +179,9 @@ public final class ConfigChangeQueue {
             readdress(pending, join.server());
             return;
         }
-        Packet.Refusal refusal = join == null ? null : refusal(join);
-        if (refusal != null) {
-            refuseFirst(pending, refusal);
+        Packet.Refusal rejection = join == null ? null : checkJoin(join);
+        if (rejection != null) {
+            rejectFirst(pending, rejection);
             return;
         }
         submitted = true;
@@ -191,7 +190,7 @@ public final class ConfigChangeQueue {
     }
 
     /** Checks the conditions for joining that the Raft core does not check. Returns the rejection, or null. */
-    private Packet.@Nullable Refusal refusal(Packet.Join join) {
+    private Packet.@Nullable Refusal checkJoin(Packet.Join join) {
         int level = levels.now();
         if (join.highestLevel() < level) { // the member that it contacted may not know the current level
             boolean isFinal = join.highestLevel() < levels.committed();
@@ -207,9 +206,10 @@ public final class ConfigChangeQueue {
         return replaced == null ? null : checkReplaceable(replaced);
     }
 
-    private void refuseFirst(PendingChange pending, Packet.Refusal refusal) {
-        takeFirst();
-        pending.refuse(refusal);
+    private void rejectFirst(PendingChange pending, Packet.Refusal rejection) {
+        submitted = false;
+        removeFirst();
+        pending.reject(rejection);
         proceed();
     }
 
@@ -228,36 +228,30 @@ public final class ConfigChangeQueue {
     private void readdress(PendingChange pending, Server moved) {
         submitted = true;
         deferred = false;
-        dialer.probe(moved, answer -> {
+        dialer.probe(moved, probe -> {
             if (!isFirst(pending)) {
                 return;
             }
-            Long incarnation = answer.incarnation();
+            Long incarnation = probe.incarnation();
             if (incarnation == null) {
-                submitted = false;
-                refuseFirst(pending, unreachable(moved, answer.detail()));
+                rejectFirst(
+                        pending,
+                        busy("The leader cannot reach member " + moved.id().brief() + " at " + moved.address() + ": "
+                                + probe.detail()));
             } else if (incarnations.isAnother(moved.id(), incarnation)) {
-                submitted = false;
-                refuseFirst(pending, duplicateProcess(moved));
+                rejectFirst(
+                        pending,
+                        busy("Another process is running as member "
+                                + moved.id().brief()
+                                + " at its previous address. A data directory must not be used twice or copied."));
             } else {
                 node.ask(id -> new Event.Readdress(id, moved), outcome -> onOutcome(pending, outcome));
             }
         });
     }
 
-    private static Packet.Refusal unreachable(Server moved, String detail) {
-        return new Packet.Refusal(
-                Packet.Refusal.Code.BUSY,
-                null,
-                "The leader cannot reach member " + moved.id().brief() + " at " + moved.address() + ": " + detail);
-    }
-
-    private static Packet.Refusal duplicateProcess(Server moved) {
-        return new Packet.Refusal(
-                Packet.Refusal.Code.BUSY,
-                null,
-                "Another process is running as member " + moved.id().brief()
-                        + " at its previous address. A data directory must not be used twice or copied.");
+    private static Packet.Refusal busy(String detail) {
+        return new Packet.Refusal(Packet.Refusal.Code.BUSY, null, detail);
     }
 
     @SuppressWarnings("ReferenceEquality") // the same request, not an equal one
@@ -268,12 +262,9 @@ public final class ConfigChangeQueue {
     /** Returns why the member cannot be replaced, or null if it can be or already has been. */
     private Packet.@Nullable Refusal checkReplaceable(MemberId replaced) {
         if (node.mayBeThere(replaced)) {
-            return new Packet.Refusal(
-                    Packet.Refusal.Code.BUSY,
-                    null,
-                    "Cannot replace member " + replaced.brief() + ": it is still responding, and only a lost member"
-                            + " can be replaced. Check the member id, or have that member leave and then join"
-                            + " without replacing it.");
+            return busy("Cannot replace member " + replaced.brief() + ": it is still responding, and only a lost member"
+                    + " can be replaced. Check the member id, or have that member leave and then join"
+                    + " without replacing it.");
         }
         if (node.configuration().contains(replaced) || node.core().wasRemoved(replaced)) {
             return null;
@@ -281,10 +272,7 @@ public final class ConfigChangeQueue {
         boolean isBeingRemoved =
                 node.core().committedConfiguration().configuration().contains(replaced);
         return isBeingRemoved
-                ? new Packet.Refusal(
-                        Packet.Refusal.Code.BUSY,
-                        null,
-                        "The removal of member " + replaced.brief() + " is not committed yet; retry later.")
+                ? busy("The removal of member " + replaced.brief() + " is not committed yet; retry later.")
                 : new Packet.Refusal(
                         Packet.Refusal.Code.INVALID,
                         null,
@@ -303,9 +291,7 @@ public final class ConfigChangeQueue {
             proceed();
         } else if (outcome instanceof Outcome.Refused refused
                 && (!isTransient(refused.reason()) || hasCatchUpTimedOut(refused.reason()))) {
-            takeFirst();
-            pending.refuse(node.refusals().refusal(refused));
-            proceed();
+            rejectFirst(pending, node.refusals().refusal(refused));
         } else {
             deferred = true;
             deferredAtCommitIndex = node.commitIndex();
@@ -315,9 +301,9 @@ public final class ConfigChangeQueue {
     /** Returns whether to reject the change, so that a lagging member does not block the queue. The caller retries. */
     private boolean hasCatchUpTimedOut(Outcome.Reason reason) {
         if (reason != Outcome.Reason.NOT_READY) {
-            unreadyTicks = 0;
+            catchUpTicks = 0;
         }
-        return unreadyTicks > (long) CATCH_UP_ELECTION_TIMEOUTS * node.electionTicks();
+        return catchUpTicks > (long) CATCH_UP_ELECTION_TIMEOUTS * node.electionTicks();
     }
 
     private static boolean isTransient(Outcome.@Nullable Reason reason) {

@@ -31,7 +31,7 @@ public final class DuplicateMemberCheck {
     private int attempts;
 
     /** The number of hint addresses whose probe has not finished. */
-    private int openHints;
+    private int pendingHints;
 
     /**
      * Creates a check; {@link #ask} starts it.
@@ -72,14 +72,14 @@ public final class DuplicateMemberCheck {
                 address,
                 incarnation,
                 electionTimeoutNanos,
-                answer -> answered(answer, onSuccess, onConflict));
+                probe -> onProbed(probe, onSuccess, onConflict));
     }
 
-    private void answered(AddressProbe.Answer answer, Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
-        Long there = answer.incarnation();
-        if (there != null && there != incarnation) {
-            onConflict.accept(isUsedTwice());
-        } else if (answer.isOnlyStarting() && attempts < ATTEMPTS) {
+    private void onProbed(AddressProbe.Answer probe, Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
+        Long responder = probe.incarnation();
+        if (responder != null && responder != incarnation) {
+            onConflict.accept(duplicateMember());
+        } else if (probe.isOnlyStarting() && attempts < ATTEMPTS) {
             loop.schedule(electionTimeoutNanos / ATTEMPTS, () -> ask(onSuccess, onConflict));
         } else {
             probeHints(onSuccess, onConflict);
@@ -90,31 +90,31 @@ public final class DuplicateMemberCheck {
      * Probes all hint addresses in parallel. Finding another cluster means that the data directory is the wrong one.
      */
     private void probeHints(Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
-        openHints = hints.size();
-        if (openHints == 0) {
+        pendingHints = hints.size();
+        if (pendingHints == 0) {
             onSuccess.run();
         }
         for (String hint : hints) {
-            new AddressProbe(loop, transport, self.cluster(), null, hint, incarnation, electionTimeoutNanos, answer -> {
-                if (answer.isOtherCluster()) {
-                    onConflict.accept(isOfAnotherCluster(hint, answer.detail()));
-                    return; // openHints never reaches 0, so the check cannot succeed
+            new AddressProbe(loop, transport, self.cluster(), null, hint, incarnation, electionTimeoutNanos, probe -> {
+                if (probe.isOtherCluster()) {
+                    onConflict.accept(wrongCluster(hint, probe.detail()));
+                    return; // pendingHints never reaches 0, so the check cannot succeed
                 }
-                openHints--;
-                if (openHints == 0) {
+                pendingHints--;
+                if (pendingHints == 0) {
                     onSuccess.run();
                 }
             });
         }
     }
 
-    private InvalidDataException isOfAnotherCluster(String hint, String detail) {
+    private InvalidDataException wrongCluster(String hint, String detail) {
         return new InvalidDataException("The data directory belongs to member " + self.member() + " of cluster "
                 + self.cluster() + ", but " + hint + " belongs to another cluster: " + detail
                 + " To enter that cluster, join with an empty directory.");
     }
 
-    private InvalidDataException isUsedTwice() {
+    private InvalidDataException duplicateMember() {
         return new InvalidDataException("Member " + self.member() + " is already running at " + address
                 + ". A data directory must not be used twice or copied. To move the member, stop it there first."
                 + " To add another member, join with an empty directory.");

@@ -26,48 +26,48 @@ import org.jspecify.annotations.Nullable;
  */
 final class JoinProcedure {
     private final NodeContext node;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final MembershipLifecycle lifecycle;
     private final ProtocolLevelManager levels;
     private final PeerDialer dialer;
     private final Admission admission;
 
     /** The addresses left to try in this round. Refilled when empty. */
-    private final ArrayDeque<String> next = new ArrayDeque<>();
+    private final ArrayDeque<String> remaining = new ArrayDeque<>();
 
     /** The latest status or error from each address. Read by any thread. */
     private final Map<String, String> lastErrors = Collections.synchronizedMap(new LinkedHashMap<>());
 
     private @Nullable Attempt attempt;
     private final Backoff backoff;
-    private boolean done;
+    private boolean isStopped;
 
     JoinProcedure(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             MembershipLifecycle lifecycle,
             ProtocolLevelManager levels,
             PeerDialer dialer,
             Admission admission) {
         this.node = node;
-        this.parts = parts;
+        this.resources = resources;
         this.lifecycle = lifecycle;
         this.levels = levels;
         this.dialer = dialer;
         this.admission = admission;
-        this.backoff = parts.backoff();
+        this.backoff = resources.backoff();
     }
 
-    void begin() {
-        next.addAll(admission.via());
+    void start() {
+        remaining.addAll(admission.via());
         tryFirst();
     }
 
     /** Stops sending requests, because the member has joined or is closed. */
-    void end() {
-        done = true;
+    void stop() {
+        isStopped = true;
         if (attempt != null) {
-            attempt.end();
+            attempt.stop();
         }
     }
 
@@ -83,11 +83,11 @@ final class JoinProcedure {
     }
 
     private void tryNext() {
-        if (done || lifecycle.hasJoined()) {
+        if (isStopped || lifecycle.hasJoined()) {
             return;
         }
-        if (next.isEmpty()) {
-            next.addAll(admission.via());
+        if (remaining.isEmpty()) {
+            remaining.addAll(admission.via());
             node.loop().schedule(backoff.nextDelayNanos(), this::tryFirst);
         } else {
             tryFirst();
@@ -95,20 +95,20 @@ final class JoinProcedure {
     }
 
     private void tryFirst() {
-        String address = next.poll();
-        if (done || address == null) {
+        String address = remaining.poll();
+        if (isStopped || address == null) {
             return;
         }
         attempt = new Attempt(address);
-        attempt.begin();
+        attempt.start();
     }
 
     private void failed(String address, String detail, @Nullable String leader) {
         if (!detail.equals(lastErrors.put(address, detail))) {
             node.log().warn("Could not join through {}: {}", address, detail);
         }
-        if (leader != null && !leader.equals(address) && !next.contains(leader)) {
-            next.addFirst(leader);
+        if (leader != null && !leader.equals(address) && !remaining.contains(leader)) {
+            remaining.addFirst(leader);
         }
         tryNext();
     }
@@ -118,21 +118,21 @@ final class JoinProcedure {
         private final String address;
         private @Nullable Connection connection;
         private EventLoop.@Nullable Timer timeout;
-        private boolean over;
+        private boolean isFinished;
 
         Attempt(String address) {
             this.address = address;
         }
 
-        void begin() {
+        void start() {
             // This node is not a member yet, but its options must already match the cluster's.
             connection = dialer.connect(address, dialer.hello(null, null), this);
             timeout = node.loop()
                     .schedule(node.electionTimeoutNanos() * 10, () -> fail("The join request timed out.", null));
         }
 
-        void end() {
-            over = true;
+        void stop() {
+            isFinished = true;
             if (timeout != null) {
                 timeout.cancel();
             }
@@ -142,15 +142,15 @@ final class JoinProcedure {
         }
 
         private void fail(String detail, @Nullable String leader) {
-            if (!over) {
-                end();
+            if (!isFinished) {
+                stop();
                 failed(address, detail, leader);
             }
         }
 
         @Override
         public void opened(Connection opened, Verdict.Welcome welcome) {
-            if (over) {
+            if (isFinished) {
                 return;
             }
             if (welcome.cluster().equals(ClusterId.UNKNOWN)) {
@@ -158,15 +158,16 @@ final class JoinProcedure {
                 return;
             }
             // Record the cluster id before sending the request, so that the leader's connection is accepted.
-            parts.identity()
+            resources
+                    .identity()
                     .becomePartOf(
                             welcome.cluster(),
-                            () -> ask(opened),
+                            () -> sendJoin(opened),
                             full -> fail(String.valueOf(full.getMessage()), null));
         }
 
-        private void ask(Connection opened) {
-            if (!over) {
+        private void sendJoin(Connection opened) {
+            if (!isFinished) {
                 Server self = new Server(node.self(), node.advertised());
                 opened.send(
                         node.group(),
@@ -185,15 +186,15 @@ final class JoinProcedure {
             if (packet instanceof Packet.Joining) {
                 // The leader promotes this member automatically. Retry if that takes too long.
                 lastErrors.put(address, "The cluster accepted this member, but it has not caught up yet.");
-                end();
+                stop();
                 node.loop().schedule(node.electionTimeoutNanos() * 10, JoinProcedure.this::tryNext);
             } else if (packet instanceof Packet.Refused refused) {
-                Packet.Refusal refusal = refused.refusal();
-                if (refusal.code() == Packet.Refusal.Code.INVALID) {
-                    end();
-                    lifecycle.joinRefused(address + ": " + refusal.detail());
+                Packet.Refusal rejection = refused.refusal();
+                if (rejection.code() == Packet.Refusal.Code.INVALID) {
+                    stop();
+                    lifecycle.joinRejected(address + ": " + rejection.detail());
                 } else {
-                    fail(refusal.detail(), refusal.leader());
+                    fail(rejection.detail(), rejection.leader());
                 }
             }
         }
@@ -201,9 +202,9 @@ final class JoinProcedure {
         @Override
         public void closed(Connection old, CloseReason reason) {
             boolean isFinal = reason.refusal() == Verdict.Code.OPTIONS || reason.refusal() == Verdict.Code.LEVEL;
-            if (isFinal && !over) {
-                end();
-                lifecycle.joinRefused(address + ": " + reason.detail());
+            if (isFinal && !isFinished) {
+                stop();
+                lifecycle.joinRejected(address + ": " + reason.detail());
             } else {
                 fail(reason.detail(), null);
             }

@@ -20,17 +20,16 @@ import org.jspecify.annotations.Nullable;
 final class LeaveProcedure {
     private final NodeContext node;
     private final MembershipLifecycle lifecycle;
-    private final MemberSession ownSession;
+    private final MemberSession memberSession;
     private final LeaderRequests leaderRequests;
     private final CompletableFuture<Void> future = new CompletableFuture<>();
 
-    /** The tick after which the procedure times out. */
-    private final long untilTick;
+    /** The procedure times out once this falls below 0. */
+    private long ticksLeft;
 
-    private long now;
     private boolean drained;
     private boolean isRequestInFlight;
-    private boolean over;
+    private boolean isFinished;
 
     /** Limits the time spent on leadership transfer. After that, the leader removes itself (§4.2.2). */
     private int transferTicksLeft;
@@ -40,14 +39,14 @@ final class LeaveProcedure {
     LeaveProcedure(
             NodeContext node,
             MembershipLifecycle lifecycle,
-            MemberSession ownSession,
+            MemberSession memberSession,
             LeaderRequests leaderRequests,
             long timeoutTicks) {
         this.node = node;
         this.lifecycle = lifecycle;
-        this.ownSession = ownSession;
+        this.memberSession = memberSession;
         this.leaderRequests = leaderRequests;
-        this.untilTick = timeoutTicks;
+        this.ticksLeft = timeoutTicks;
         this.transferTicksLeft = 2 * node.electionTicks();
     }
 
@@ -56,11 +55,10 @@ final class LeaveProcedure {
     }
 
     void tick() {
-        now++;
-        if (over) {
+        if (isFinished) {
             return;
         }
-        if (now > untilTick) {
+        if (--ticksLeft < 0) {
             fail(new OutcomeUnknownException("Timed out leaving the cluster; the member keeps running. "
                     + (lastRejection == null ? "Its own appends had not finished." : lastRejection)
                     + " Retry the request to leave."));
@@ -71,20 +69,20 @@ final class LeaveProcedure {
 
     /** Ends the procedure because the removal has committed. */
     void removed() {
-        over = true;
+        isFinished = true;
     }
 
     void proceed() {
-        if (over || isRequestInFlight) {
+        if (isFinished || isRequestInFlight) {
             return;
         }
-        if (!drained && !ownSession.isIdle()) {
+        if (!drained && !memberSession.isIdle()) {
             return;
         }
         drained = true;
         if (node.configuration().voters().size() == 1 && node.configuration().isLastingVoter(node.self())) {
             fail(new NotDoneException(
-                    "The last voter cannot leave its cluster, because the log would be lost." + " Stop it instead."));
+                    "The last voter cannot leave its cluster, because the log would be lost. Stop it instead."));
             return;
         }
         if (node.leads() && transferTicksLeft > 0) {
@@ -94,20 +92,20 @@ final class LeaveProcedure {
             return;
         }
         isRequestInFlight = true;
-        lifecycle.asksToLeave();
+        lifecycle.removalRequested();
         Reconfiguration removal = Reconfiguration.of(new Change.Remove(node.self()));
         leaderRequests.handle(new Packet.Reconfigure(node.nextRequestId(), removal, false), this::onResponse);
     }
 
-    private void onResponse(Packet answer) {
+    private void onResponse(Packet response) {
         isRequestInFlight = false;
-        if (over) {
+        if (isFinished) {
             return;
         }
-        if (answer instanceof Packet.Reconfigured) {
-            over = true;
+        if (response instanceof Packet.Reconfigured) {
+            isFinished = true;
             lifecycle.left();
-        } else if (answer instanceof Packet.Refused refused) {
+        } else if (response instanceof Packet.Refused refused) {
             lastRejection = refused.refusal().detail();
             if (refused.refusal().code() == Packet.Refusal.Code.INVALID) {
                 fail(new NotDoneException("The member can't leave: " + lastRejection));
@@ -116,7 +114,7 @@ final class LeaveProcedure {
     }
 
     private void fail(RaftException cause) {
-        over = true;
+        isFinished = true;
         lifecycle.leaveFailed(this, cause);
     }
 }

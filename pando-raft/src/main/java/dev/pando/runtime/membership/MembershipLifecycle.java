@@ -4,7 +4,6 @@ import dev.pando.JoinException;
 import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
@@ -22,23 +21,22 @@ import org.jspecify.annotations.Nullable;
  * node's event loop.
  */
 public final class MembershipLifecycle {
-
     /** How long a member whose removal is committed may make no progress applying the log before it stops anyway. */
     private static final int STUCK_ELECTION_TIMEOUTS = 10;
 
     private final NodeContext node;
-    private final MemberSession ownSession;
+    private final MemberSession memberSession;
     private final LeaderRequests leaderRequests;
     private final PeerConnections peers;
     private final ProtocolLevelManager levels;
     private final PeerDialer dialer;
-    private final NodeResources parts;
-    private volatile @Nullable JoinProcedure joiner;
+    private final NodeResources resources;
+    private volatile @Nullable JoinProcedure joining;
     private @Nullable LeaveProcedure leaving;
     private @Nullable ShutdownHandover handover;
 
     /** The index of the latest applied configuration that contains this member; 0 before the first. */
-    private long sinceIndex;
+    private long lastMemberIndex;
 
     /**
      * The applied index at the last tick, tracked once the removal is committed. The next field counts stalled ticks.
@@ -54,19 +52,19 @@ public final class MembershipLifecycle {
 
     public MembershipLifecycle(
             NodeContext node,
-            NodeResources parts,
-            MemberSession ownSession,
+            NodeResources resources,
+            MemberSession memberSession,
             LeaderRequests leaderRequests,
             PeerConnections peers,
             ProtocolLevelManager levels,
             PeerDialer dialer) {
         this.node = node;
-        this.ownSession = ownSession;
+        this.memberSession = memberSession;
         this.leaderRequests = leaderRequests;
         this.peers = peers;
         this.levels = levels;
         this.dialer = dialer;
-        this.parts = parts;
+        this.resources = resources;
     }
 
     public void tick() {
@@ -76,7 +74,7 @@ public final class MembershipLifecycle {
         if (handover != null) {
             handover.tick();
         }
-        if (node.core().wasRemoved(self()) && !node.configuration().contains(self())) {
+        if (node.core().wasRemoved(node.self()) && !node.configuration().contains(node.self())) {
             stopIfStuck();
         }
     }
@@ -85,25 +83,25 @@ public final class MembershipLifecycle {
 
     /** Sends join requests until the member has joined. */
     public void join(Admission admission) {
-        JoinProcedure procedure = new JoinProcedure(node, parts, this, levels, dialer, admission);
-        joiner = procedure;
-        procedure.begin();
+        JoinProcedure procedure = new JoinProcedure(node, resources, this, levels, dialer, admission);
+        joining = procedure;
+        procedure.start();
     }
 
-    void joinRefused(String detail) {
-        parts.voting().completeExceptionally(new JoinException("The cluster refused the join request. " + detail));
+    void joinRejected(String detail) {
+        resources.voting().completeExceptionally(new JoinException("The cluster refused the join request. " + detail));
     }
 
     /** Describes the responses to the join requests so far; empty if none were sent. Called by any thread. */
-    public String joinComplaints() {
-        JoinProcedure procedure = joiner;
+    public String lastJoinErrors() {
+        JoinProcedure procedure = joining;
         return procedure == null ? "" : procedure.lastErrors();
     }
 
-    private void endJoining() {
-        JoinProcedure procedure = joiner;
+    private void stopJoining() {
+        JoinProcedure procedure = joining;
         if (procedure != null) {
-            procedure.end();
+            procedure.stop();
         }
     }
 
@@ -111,40 +109,40 @@ public final class MembershipLifecycle {
 
     /** Handles a committed configuration. All earlier entries have been applied. */
     public void applied(long index, Configuration configuration) {
-        if (configuration.contains(self())) {
-            sinceIndex = index;
-            if (isSettledIn(configuration)) {
+        if (configuration.contains(node.self())) {
+            lastMemberIndex = index;
+            if (hasFinalRole(configuration)) {
                 if (hasCurrentAddress(configuration)) {
-                    endJoining();
+                    stopJoining();
                 }
-                parts.voting().complete(null);
+                resources.voting().complete(null);
             }
-        } else if (sinceIndex != 0 && !node.configuration().contains(self())) {
+        } else if (lastMemberIndex != 0 && !node.configuration().contains(node.self())) {
             // This configuration is committed, and is newer than the one that contained this member.
             removed();
         }
     }
 
     /** Returns whether this member has its final role: voter or read replica. */
-    private boolean isSettledIn(Configuration configuration) {
-        return configuration.isVoter(self()) || configuration.isReplica(self());
+    private boolean hasFinalRole(Configuration configuration) {
+        return configuration.isVoter(node.self()) || configuration.isReplica(node.self());
     }
 
     /** Returns whether the committed configuration shows that no further join request is needed. */
     boolean hasJoined() {
         Configuration committed = node.core().committedConfiguration().configuration();
-        return isSettledIn(committed) && hasCurrentAddress(committed);
+        return hasFinalRole(committed) && hasCurrentAddress(committed);
     }
 
     /** Returns whether the configuration lists this member's current address, or does not list the member at all. */
     boolean isAddressCurrent() {
         Configuration configuration = node.configuration();
-        return !configuration.contains(self()) || hasCurrentAddress(configuration);
+        return !configuration.contains(node.self()) || hasCurrentAddress(configuration);
     }
 
     private boolean hasCurrentAddress(Configuration configuration) {
         return configuration
-                .server(self())
+                .server(node.self())
                 .filter(server -> server.address().equals(node.advertised()))
                 .isPresent();
     }
@@ -156,19 +154,19 @@ public final class MembershipLifecycle {
         if (inProgress != null) {
             return inProgress.future();
         }
-        LeaveProcedure begun =
-                new LeaveProcedure(node, this, ownSession, leaderRequests, parts.joinTimeoutMs() / node.tickMs());
-        leaving = begun;
+        LeaveProcedure procedure = new LeaveProcedure(
+                node, this, memberSession, leaderRequests, resources.joinTimeoutMs() / node.tickMs());
+        leaving = procedure;
         hasAskedToLeave = false;
-        ownSession.refuseMore("The member is leaving its cluster.");
-        begun.proceed();
-        return begun.future();
+        memberSession.refuseMore("The member is leaving its cluster.");
+        procedure.proceed();
+        return procedure.future();
     }
 
     /**
      * Records that the removal is about to be requested. From here on, it may commit without this member learning so.
      */
-    void asksToLeave() {
+    void removalRequested() {
         hasAskedToLeave = true;
     }
 
@@ -182,8 +180,8 @@ public final class MembershipLifecycle {
 
     void leaveFailed(LeaveProcedure failed, RaftException cause) {
         leaving = null;
-        ownSession.takeMore();
-        parts.callbackLoop().execute(() -> failed.future().completeExceptionally(cause));
+        memberSession.takeMore();
+        resources.callbackLoop().execute(() -> failed.future().completeExceptionally(cause));
     }
 
     /** Handles the commit of a removal that this member requested. Notifies the caller before the member stops. */
@@ -192,9 +190,9 @@ public final class MembershipLifecycle {
             return;
         }
         hasLeft = true;
-        parts.identity().removed();
+        resources.identity().removed();
         CompletableFuture<Void> future = leaving == null ? new CompletableFuture<>() : leaving.future();
-        parts.callbackLoop().execute(() -> {
+        resources.callbackLoop().execute(() -> {
             future.complete(null);
             node.loop().execute(() -> node.stop(null));
         });
@@ -219,27 +217,24 @@ public final class MembershipLifecycle {
             left();
             return;
         }
-        parts.identity().removed();
-        node.stop(new RemovedException("Member " + self() + " was removed from its cluster, and its data cannot be used"
-                + " again. Join as a new member with an empty data directory."));
+        resources.identity().removed();
+        node.stop(new RemovedException(
+                "Member " + node.self() + " was removed from its cluster, and its data cannot be used"
+                        + " again. Join as a new member with an empty data directory."));
     }
 
     /**
      * Stops the member gracefully, transferring leadership first if possible. Called when the application closes it.
      */
-    public void retire() {
+    public void stopGracefully() {
         if (!node.isStopped() && handover == null) {
-            handover = new ShutdownHandover(node, ownSession, leaderRequests, peers);
+            handover = new ShutdownHandover(node, memberSession, leaderRequests, peers);
             handover.begin();
         }
     }
 
     /** Stops any join in progress. Called when the member stops. */
     public void close() {
-        endJoining();
-    }
-
-    private MemberId self() {
-        return node.self();
+        stopJoining();
     }
 }

@@ -27,7 +27,7 @@ public final class UnresponsiveMemberRemover {
     /** The progress of each learner, tracked while this member leads. */
     private final Map<MemberId, Progress> learners = new TreeMap<>();
 
-    private long now;
+    private long currentTick;
 
     /** A learner's match index, and the tick at which it last made progress. */
     private record Progress(long matchIndex, long sinceTick) {}
@@ -48,12 +48,12 @@ public final class UnresponsiveMemberRemover {
     }
 
     public void tick() {
-        now++;
+        currentTick++;
         if (!node.leads()) {
             learners.clear();
             return;
         }
-        watchLearners();
+        trackLearners();
         if (isRequestInFlight) {
             return;
         }
@@ -61,7 +61,7 @@ public final class UnresponsiveMemberRemover {
             backoffTicks--;
             return;
         }
-        Removal removal = due();
+        Removal removal = nextRemoval();
         if (removal != null) {
             isRequestInFlight = true;
             node.log().warn("Removing member {}: it {}.", removal.member().brief(), removal.reason());
@@ -72,7 +72,7 @@ public final class UnresponsiveMemberRemover {
         }
     }
 
-    private void watchLearners() {
+    private void trackLearners() {
         learners.keySet().removeIf(id -> !node.configuration().isLearner(id));
         for (FollowerStatus follower : node.core().followers()) {
             MemberId id = follower.member();
@@ -81,13 +81,13 @@ public final class UnresponsiveMemberRemover {
                 boolean isFetching = follower.state() == FollowerStatus.State.SNAPSHOT
                         && follower.silentTicks() < node.electionTicks();
                 if (before == null || isFetching || before.matchIndex() != follower.matchIndex()) {
-                    learners.put(id, new Progress(follower.matchIndex(), now));
+                    learners.put(id, new Progress(follower.matchIndex(), currentTick));
                 }
             }
         }
     }
 
-    private @Nullable Removal due() {
+    private @Nullable Removal nextRemoval() {
         for (FollowerStatus follower : node.core().followers()) {
             MemberId id = follower.member();
             if (!node.configuration().contains(id)) {
@@ -98,7 +98,7 @@ public final class UnresponsiveMemberRemover {
             }
             Progress learner = learners.get(id);
             boolean isBehind = follower.matchIndex() < node.core().lastIndex();
-            if (learner != null && isBehind && now - learner.sinceTick() >= learnerTimeoutTicks) {
+            if (learner != null && isBehind && currentTick - learner.sinceTick() >= learnerTimeoutTicks) {
                 return new Removal(
                         id,
                         "joined but made no progress beyond entry " + learner.matchIndex() + " for "
@@ -108,10 +108,10 @@ public final class UnresponsiveMemberRemover {
         return null;
     }
 
-    private void onResponse(Packet answer) {
+    private void onResponse(Packet response) {
         isRequestInFlight = false;
         backoffTicks = node.electionTicks();
-        if (answer instanceof Packet.Refused refused
+        if (response instanceof Packet.Refused refused
                 && !refused.refusal().detail().equals(lastRejection)) {
             lastRejection = refused.refusal().detail();
             node.log().warn("Could not remove an unresponsive member: {}", lastRejection);

@@ -4,40 +4,40 @@ package dev.pando.runtime.read;
  * Tracks the leader lease: the period during which no other member can be leader (§6.4.1). A follower that acknowledges
  * a read round grants no vote for one election timeout on its own clock. Each round that a quorum acknowledges
  * therefore extends the lease by that time, measured from the start of the round. Clock rates may differ by up to 10%.
- * This class reads no clock: callers pass in the monotonic time.
+ * This class reads no clock: callers pass in the monotonic time. Runs on the node's event loop.
  */
 final class LeaderLease {
-    private final long lengthNanos;
+    private final long durationNanos;
 
     /** The term in which the lease was granted; 0 before the first grant. */
     private long grantedTerm;
 
-    private long untilNanos;
+    private long expiryNanos;
 
     /**
      * The lease is one tick shorter than the election timeout, because a follower's first tick may come just after it
      * heard from the leader. A further 10% is deducted for clock drift.
      */
     LeaderLease(int electionTicks, int tickMs) {
-        lengthNanos = (electionTicks - 1) * (tickMs * 1_000_000L) / 10 * 9;
+        durationNanos = (electionTicks - 1) * (tickMs * 1_000_000L) / 10 * 9;
     }
 
     /** Extends the lease after a quorum confirmed leadership in a round that started at the given term and time. */
-    void confirmed(long askedTerm, long askedNanos) {
-        long until = askedNanos + lengthNanos;
-        if (askedTerm != grantedTerm || until - untilNanos > 0) {
-            grantedTerm = askedTerm;
-            untilNanos = until;
+    void extend(long roundTerm, long roundStartNanos) {
+        long expiry = roundStartNanos + durationNanos;
+        if (roundTerm != grantedTerm || expiry - expiryNanos > 0) {
+            grantedTerm = roundTerm;
+            expiryNanos = expiry;
         }
     }
 
     /** Whether the lease is valid for this term at this time. */
-    boolean lasts(long term, long nowNanos) {
-        return term == grantedTerm && untilNanos - nowNanos > 0;
+    boolean isValid(long term, long nowNanos) {
+        return term == grantedTerm && expiryNanos - nowNanos > 0;
     }
 
     /** Whether more than half of the lease has elapsed, so that it should be renewed. */
-    boolean isDue(long nowNanos) {
-        return untilNanos - nowNanos < lengthNanos / 2;
+    boolean needsRenewal(long nowNanos) {
+        return expiryNanos - nowNanos < durationNanos / 2;
     }
 }

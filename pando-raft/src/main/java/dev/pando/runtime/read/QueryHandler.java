@@ -29,24 +29,26 @@ public final class QueryHandler {
     }
 
     public void fromClient(Connection connection, Packet.Query query) {
-        String misdirected = registry.misdirected(query.machine());
-        if (machines == null || misdirected != null) {
-            refuse(connection, query, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, unknown(query)));
+        if (machines == null || registry.misdirected(query.machine()) != null) {
+            reject(
+                    connection,
+                    query,
+                    new Packet.Refusal(Packet.Refusal.Code.INVALID, null, describeUnknownMachine(query)));
         } else if (query.freshness() == Packet.Query.Freshness.LOCAL) {
             read(machines, connection, query, 0);
         } else {
             boolean leaseSuffices = query.freshness() == Packet.Query.Freshness.LEASE;
-            leaderRequests.handle(new Packet.ReadIndex(query.requestId(), leaseSuffices, false), answer -> {
-                if (answer instanceof Packet.ReadIndexReply reply) {
+            leaderRequests.handle(new Packet.ReadIndex(query.requestId(), leaseSuffices, false), response -> {
+                if (response instanceof Packet.ReadIndexReply reply) {
                     read(machines, connection, query, reply.index());
-                } else if (answer instanceof Packet.Refused refused) {
-                    refuse(connection, query, refused.refusal());
+                } else if (response instanceof Packet.Refused refused) {
+                    reject(connection, query, refused.refusal());
                 }
             });
         }
     }
 
-    private String unknown(Packet.Query query) {
+    private String describeUnknownMachine(Packet.Query query) {
         return machines == null
                 ? "This cluster has no state machines, so it can't serve queries. It only provides a log."
                 : "This member has no state machine with id " + query.machine() + ". Registered state machines: "
@@ -55,21 +57,21 @@ public final class QueryHandler {
 
     private void read(StateMachineRunner machines, Connection connection, Packet.Query query, long index) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        result.whenComplete((found, failure) -> node.loop().execute(() -> {
+        result.whenComplete((encoded, failure) -> node.loop().execute(() -> {
             if (failure != null) {
-                refuse(connection, query, Rejections.refusal(failure));
-            } else if (found.length > Packet.QueryReply.MAX_BYTES) {
-                String tooLarge = "The query result is " + found.length + " bytes, which exceeds the limit of "
+                reject(connection, query, Rejections.refusal(failure));
+            } else if (encoded.length > Packet.QueryReply.MAX_BYTES) {
+                String tooLarge = "The query result is " + encoded.length + " bytes, which exceeds the limit of "
                         + Packet.QueryReply.MAX_BYTES + " bytes for a response. Query less data at a time.";
-                refuse(connection, query, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, tooLarge));
+                reject(connection, query, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, tooLarge));
             } else {
-                connection.send(node.group(), new Packet.QueryReply(query.requestId(), found));
+                connection.send(node.group(), new Packet.QueryReply(query.requestId(), encoded));
             }
         }));
         machines.reader().readEncoded(query.machine(), query.query(), index, result);
     }
 
-    private void refuse(Connection connection, Packet.Query query, Packet.Refusal refusal) {
-        connection.send(node.group(), new Packet.Refused(query.requestId(), refusal));
+    private void reject(Connection connection, Packet.Query query, Packet.Refusal rejection) {
+        connection.send(node.group(), new Packet.Refused(query.requestId(), rejection));
     }
 }

@@ -18,7 +18,7 @@ public final class ReadIndexBatcher {
 
     /** Sends a ReadIndex request to the leader, or to the local Raft core if this member is the leader. */
     public interface Sender {
-        void ask(Consumer<Packet> answer);
+        void send(Consumer<Packet> onResponse);
     }
 
     private final Sender sender;
@@ -50,10 +50,10 @@ public final class ReadIndexBatcher {
     /**
      * Adds a read to the next batch.
      *
-     * @param answer receives the leader's response or a rejection; its request id is arbitrary
+     * @param onResponse receives the leader's response or a rejection; its request id is arbitrary
      */
-    public void add(Consumer<Packet> answer) {
-        waiting.add(answer);
+    public void add(Consumer<Packet> onResponse) {
+        waiting.add(onResponse);
         sendIfDue();
     }
 
@@ -76,26 +76,26 @@ public final class ReadIndexBatcher {
     }
 
     private void sendIfDue() {
-        if (!waiting.isEmpty() && awaited() < MAX_IN_FLIGHT) {
+        if (!waiting.isEmpty() && countActive() < MAX_IN_FLIGHT) {
             Batch batch = new Batch(waiting);
             waiting = new ArrayList<>(waiting.size());
             inFlight.add(batch);
-            sender.ask(answer -> answered(batch, answer));
+            sender.send(response -> complete(batch, response));
         }
     }
 
     /** Counts the in-flight batches that have not timed out. */
-    private int awaited() {
-        int awaited = 0;
+    private int countActive() {
+        int active = 0;
         for (Batch batch : inFlight) {
-            awaited += batch.ticks < timeoutTicks ? 1 : 0;
+            active += batch.ticks < timeoutTicks ? 1 : 0;
         }
-        return awaited;
+        return active;
     }
 
-    private void answered(Batch batch, Packet answer) {
+    private void complete(Batch batch, Packet response) {
         inFlight.remove(batch);
-        batch.callbacks.forEach(one -> one.accept(answer));
+        batch.callbacks.forEach(callback -> callback.accept(response));
         sendIfDue();
     }
 }

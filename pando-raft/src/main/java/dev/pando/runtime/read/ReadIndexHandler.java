@@ -30,25 +30,25 @@ public final class ReadIndexHandler {
     public void read(Packet.ReadIndex read, Consumer<Packet> reply) {
         long index = node.commitIndex();
         long nowNanos = node.loop().nanoTime(); // read the time last: the lease must have been valid for the index
-        if (!read.leaseSuffices() || !node.core().mayHoldLease() || !lease.lasts(node.term(), nowNanos)) {
-            askQuorum(read.requestId(), reply);
+        if (!read.leaseSuffices() || !node.core().mayHoldLease() || !lease.isValid(node.term(), nowNanos)) {
+            confirmWithQuorum(read.requestId(), reply);
             return;
         }
         node.servesByLease();
         node.tellCommitted();
         reply.accept(new Packet.ReadIndexReply(read.requestId(), index));
-        if (lease.isDue(nowNanos) && !isRenewing) {
+        if (lease.needsRenewal(nowNanos) && !isRenewing) {
             isRenewing = true;
-            askQuorum(0, answer -> isRenewing = false);
+            confirmWithQuorum(0, response -> isRenewing = false);
         }
     }
 
-    private void askQuorum(long requestId, Consumer<Packet> reply) {
-        long askedTerm = node.term();
-        long askedNanos = node.loop().nanoTime();
+    private void confirmWithQuorum(long requestId, Consumer<Packet> reply) {
+        long roundTerm = node.term();
+        long roundStartNanos = node.loop().nanoTime();
         node.ask(Event.Read::new, outcome -> {
             if (outcome instanceof Outcome.ReadIndex read) {
-                lease.confirmed(askedTerm, askedNanos);
+                lease.extend(roundTerm, roundStartNanos);
                 node.tellCommitted();
                 reply.accept(new Packet.ReadIndexReply(requestId, read.index()));
             } else if (outcome instanceof Outcome.Refused refused) {

@@ -30,8 +30,7 @@ public final class HaltController {
     }
 
     /** Why the state machines are halted; null while they are running. */
-    @Nullable
-    MachineHaltedException reason() {
+    @Nullable MachineHaltedException reason() {
         return reason;
     }
 
@@ -61,7 +60,7 @@ public final class HaltController {
                 String.valueOf(halted.getMessage()), halted.index(), Objects.requireNonNull(halted.getCause()));
     }
 
-    /** Called when the state machines have been rebuilt. A halt stays in effect unless the snapshot covers its entry. */
+    /** Called after the state machines are rebuilt. A halt stays in effect unless the snapshot covers its entry. */
     void loaded(long snapshotIndex) {
         isScanningForSkip = false;
         if (snapshotIndex >= index()) {

@@ -123,8 +123,7 @@ final class HostedMachines {
         }
     }
 
-    @Nullable
-    HostedMachine<?, ?> get(int id) {
+    @Nullable HostedMachine<?, ?> get(int id) {
         return byId.get(id);
     }
 
@@ -145,8 +144,7 @@ final class HostedMachines {
     }
 
     /** The state at the last applied entry; null while loading, and after {@link #invalidate}. */
-    @Nullable
-    AppliedState state() {
+    @Nullable AppliedState state() {
         return state;
     }
 
@@ -166,8 +164,7 @@ final class HostedMachines {
     }
 
     /** Why the member stopped; null while it runs. Called by any thread. */
-    @Nullable
-    RaftException stopReason() {
+    @Nullable RaftException stopReason() {
         return stopReason;
     }
 

@@ -122,8 +122,8 @@ public final class SnapshotScheduler {
     }
 
     /**
-     * Requests a snapshot regardless of the policy, to cover or replace corrupt data. It is taken immediately, unless an
-     * intact one already covers the index; while another is in progress, it waits. Called by any thread.
+     * Requests a snapshot regardless of the policy, to cover or replace corrupt data. It is taken immediately, unless
+     * an intact one already covers the index; while another is in progress, it waits. Called by any thread.
      *
      * @param upTo the index up to which the state machines must have applied the log
      * @return false if the state machines cannot take such a snapshot now
