@@ -194,8 +194,7 @@ public final class LocalMember implements Member {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable
-    EntryTooLargeException refusalOf(int bytes) {
+    @Nullable EntryTooLargeException refusalOf(int bytes) {
         return bytes <= node.maxEntryBytes()
                 ? null
                 : new EntryTooLargeException("A payload is " + bytes
@@ -347,7 +346,7 @@ public final class LocalMember implements Member {
         if (ephemeral && !closed.isDone()) {
             tryToLeave();
         }
-        node.loop().execute(node.lifecycle()::retire);
+        node.loop().execute(node.lifecycle()::stopGracefully);
         await(
                 closed.handle((done, cause) -> null),
                 timeoutMs,
@@ -362,7 +361,7 @@ public final class LocalMember implements Member {
 
     /** Describes the errors from the addresses that this member tried to join through. */
     public String joinComplaints() {
-        return node.lifecycle().joinComplaints();
+        return node.lifecycle().lastJoinErrors();
     }
 
     private void tryToLeave() {
