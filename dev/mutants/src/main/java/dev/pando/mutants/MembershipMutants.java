@@ -258,16 +258,16 @@ final class MembershipMutants {
                     RAFT.edit("runtime/membership/ConfigChangeQueue", "if (incarnation == null) {", "if (false) {"),
                     RAFT.edit(
                             "runtime/membership/ConfigChangeQueue",
-                            "Long incarnation = answer.incarnation();",
-                            "long incarnation = answer.incarnation() == null ? 0 : answer.incarnation();")),
+                            "Long incarnation = probe.incarnation();",
+                            "long incarnation = probe.incarnation() == null ? 0 : probe.incarnation();")),
             Mutant.of(
                     "l1-moved-members-hear-of-nothing",
                     "Nobody speaks to a member that has moved before its address is noted.",
                     RAFT.edit("runtime/peer/PeerConnections", """
                             if (isOpen(message.to())) {
                                 send(message.to(), packet);
-                            } else if (knowsLevel(message.to())) {
-                                sendBack(message.to(), packet);
+                            } else if (supportsClusterLevel(message.to())) {
+                                sendInbound(message.to(), packet);
                             }
                             """, "send(message.to(), packet);")),
             Mutant.of(

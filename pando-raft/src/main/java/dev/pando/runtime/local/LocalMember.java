@@ -155,7 +155,7 @@ public final class LocalMember implements Member {
         if (runner == null) {
             throw new IllegalArgumentException("Member " + self + " has no state machines.");
         }
-        runner.checkIsHaltedAt(index);
+        runner.halts().checkIsHaltedAt(index);
         return log.target(SkipRegistry.TYPE).pending(index);
     }
 
@@ -348,7 +348,7 @@ public final class LocalMember implements Member {
         if (node.config().options().isEphemeral() && !closed.isDone()) {
             tryToLeave();
         }
-        node.loop().execute(components.lifecycle::retire);
+        node.loop().execute(components.lifecycle::stopGracefully);
         await(
                 closed.handle((done, cause) -> null),
                 timeoutMs,
@@ -363,7 +363,7 @@ public final class LocalMember implements Member {
 
     /** Describes the errors from the addresses that this member tried to join through. */
     public String joinComplaints() {
-        return components.lifecycle.joinComplaints();
+        return components.lifecycle.lastJoinErrors();
     }
 
     private void tryToLeave() {

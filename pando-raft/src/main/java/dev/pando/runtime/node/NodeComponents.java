@@ -1,5 +1,8 @@
 package dev.pando.runtime.node;
 
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
+import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.append.AppendRouter;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.context.MachineRegistry;
@@ -87,7 +90,8 @@ public final class NodeComponents {
                 pipeline::persisted,
                 node::send,
                 node::storageFailed);
-        peers = new PeerConnections(new PeerWiring(node, resources), incarnations);
+        peers = new PeerConnections(node, incarnations, resources.hints(), resources::backoff, this::connect, this::committedLevel, node::step, this::onResponse, member -> {
+ if (member.equals(node.core().leader())) { leaderReachable(); } });
         level = new ProtocolLevelManager(node, peers, config.highestLevel());
         dialer = new PeerDialer(node, resources, level);
         repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);
@@ -123,6 +127,23 @@ public final class NodeComponents {
 
     private @Nullable StateMachineRunner machines() {
         return machines;
+    }
+
+    private Connection connect(MemberId member, String address, ConnectionHandler handler) {
+        return dialer.connectAsMember(member, address, handler);
+    }
+
+    private int committedLevel() {
+        return level.committed();
+    }
+
+    private void onResponse(MemberId from, Packet packet) {
+        packetRouter.answered(from, packet);
+    }
+
+    private void leaderReachable() {
+        memberSession.leaderChanged();
+        requests.leaderReachable();
     }
 
     private void toClient(long session, Packet packet) {

@@ -15,16 +15,21 @@ import org.jspecify.annotations.Nullable;
 public final class PeerDialer {
     private final NodeContext node;
     private final NodeResources resources;
-    private final ProtocolLevelManager level;
+    private final ProtocolLevelManager levels;
 
-    public PeerDialer(NodeContext node, NodeResources resources, ProtocolLevelManager level) {
+    public PeerDialer(NodeContext node, NodeResources resources, ProtocolLevelManager levels) {
         this.node = node;
         this.resources = resources;
-        this.level = level;
+        this.levels = levels;
+    }
+
+    /** Dials a peer as a member of its cluster. */
+    public Connection connectAsMember(MemberId peer, String address, ConnectionHandler handler) {
+        return connect(address, hello(node.self(), peer), handler);
     }
 
     public Connection connect(String address, Hello hello, ConnectionHandler handler) {
-        return resources.environment().transport().connect(address, hello, PeerConnections.on(node.loop(), handler));
+        return resources.environment().transport().connect(address, hello, LoopHandlers.on(node.loop(), handler));
     }
 
     /**
@@ -36,8 +41,8 @@ public final class PeerDialer {
      */
     public Hello hello(@Nullable MemberId sender, @Nullable MemberId expected) {
         return new Hello(
-                sender == null ? ProtocolLevel.LOWEST : level.now(),
-                level.highest(),
+                sender == null ? ProtocolLevel.LOWEST : levels.now(),
+                levels.highest(),
                 node.cluster(),
                 sender,
                 expected,
@@ -47,7 +52,7 @@ public final class PeerDialer {
     }
 
     /** Checks whether the server's process is at its address. The result arrives on the node's loop. */
-    public void probe(Server server, Consumer<AddressProbe.Answer> then) {
+    public void probe(Server server, Consumer<AddressProbe.Answer> onResult) {
         new AddressProbe(
                 node.loop(),
                 resources.environment().transport(),
@@ -56,6 +61,6 @@ public final class PeerDialer {
                 server.address(),
                 resources.incarnation(),
                 node.config().electionTimeoutNanos(),
-                then);
+                onResult);
     }
 }
