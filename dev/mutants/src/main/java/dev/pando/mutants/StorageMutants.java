@@ -164,14 +164,14 @@ final class StorageMutants {
                     "What is read back at a start is taken for durable, though the sync for it may have failed.",
                     STORAGE.edit(
                             "wal/recovery/TornWriteCleaner",
-                            "rewrite(file, path, new FrameCursor(file, key, from, tail.end(), PIECE_BYTES), tail.end());",
+                            "rewrite(file, path, new FrameCursor(file, key, from, tail.end()), tail.end());",
                             "")),
             Mutant.of(
                     "s25-corrupt-record-is-taken-for-a-torn-tail",
                     "Whatever can't be read ends the log, also in the middle of what was durable.",
-                    STORAGE.edit("wal/recovery/TailScan", "if (end < durableUpTo) {", "if (false) {"),
+                    STORAGE.edit("wal/recovery/TailClassifier", "if (offset < durableUpTo) {", "if (false) {"),
                     STORAGE.edit(
-                            "wal/recovery/TailScan", "if (evidence != null) {", "if (evidence != null && false) {")),
+                            "wal/recovery/TailClassifier", "if (later != null) {", "if (later != null && false) {")),
             Mutant.of(
                     "s25-checksum-of-a-record-is-not-compared",
                     "An entry is read whatever has become of its bytes.",
@@ -193,8 +193,8 @@ final class StorageMutants {
                             "if (problem != null && false) {"),
                     STORAGE.edit(
                             "wal/segment/SealedSegmentCache",
-                            "if (result.lastCrc() != segment.lastCrc()) {",
-                            "if (problem == null && result.lastCrc() != segment.lastCrc()) {"),
+                            "if (scan.lastCrc() != segment.lastCrc()) {",
+                            "if (problem == null && scan.lastCrc() != segment.lastCrc()) {"),
                     STORAGE.edit(
                             "wal/recovery/LogRecovery",
                             "if (index.end().index() < segment.limitIndex() - 1) {",
@@ -228,11 +228,11 @@ final class StorageMutants {
             Mutant.of(
                     "l9-torn-tail-is-refused",
                     "A write that a power cut has torn keeps the log from being opened.",
-                    STORAGE.edit("wal/recovery/TailScan", "if (evidence != null) {", """
-                            if (evidence == null && nonZeroEnd > end) {
-                                throw corruption(path, scan, problem, "Nobody says that this");
+                    STORAGE.edit("wal/recovery/TailScan", "nonZeroEnd = classifier.nonZeroEnd(end);", """
+                            nonZeroEnd = classifier.nonZeroEnd(end);
+                            if (nonZeroEnd > end) {
+                                throw new CorruptLogException(path, end, nextIndex, problem.what());
                             }
-                            if (evidence != null) {
                             """)),
             Mutant.of(
                     "l9-segment-is-named-before-it-is-durable",

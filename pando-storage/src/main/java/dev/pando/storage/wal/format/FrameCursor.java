@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 public final class FrameCursor {
+    /** The default size of one read, which suits a scan of a whole segment. */
+    static final int WINDOW_BYTES = 1 << 20;
+
     private final Disk.File file;
     private final SegmentKey key;
     private final long limit;
@@ -19,6 +22,10 @@ public final class FrameCursor {
     private ByteBuffer window;
 
     private long windowStart;
+
+    public FrameCursor(Disk.File file, SegmentKey key, long position, long limit) {
+        this(file, key, position, limit, WINDOW_BYTES);
+    }
 
     /**
      * @param position the offset of the first frame

@@ -139,11 +139,11 @@ public final class SegmentFile implements Disk.File {
                 return true;
             }
         }
-        return isPlaceholder(file, from);
+        return isPlaceholder(from);
     }
 
     /** Returns whether a frame offset holds placeholder bytes, which means that the frame has not been repaired yet. */
-    public static boolean isPlaceholder(Disk.File file, long at) throws IOException {
+    private boolean isPlaceholder(long at) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(FrameHeader.ALIGNMENT);
         file.read(first, at);
         boolean isPlaceholder = !first.hasRemaining();
@@ -151,6 +151,21 @@ public final class SegmentFile implements Disk.File {
             isPlaceholder &= value == PLACEHOLDER;
         }
         return isPlaceholder;
+    }
+
+    /** Returns the offset after the last non-zero byte in a range; {@code from} if the range holds only zeros. */
+    public long nonZeroEnd(long from, long to) throws IOException {
+        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, to - from));
+        long end = from;
+        for (long at = from; at < to && chunk.limit() > 0; at += chunk.limit()) {
+            read(chunk.clear().limit((int) Math.min(chunk.capacity(), to - at)), at);
+            int used = chunk.flip().limit();
+            while (used > 0 && chunk.get(used - 1) == 0) {
+                used--;
+            }
+            end = used > 0 ? at + used : end;
+        }
+        return end;
     }
 
     /** Writes data. An unreadable block can only be written as a whole, so a repair pads it with placeholder bytes. */

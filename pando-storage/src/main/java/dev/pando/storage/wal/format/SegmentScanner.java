@@ -11,16 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Scans and verifies a segment's frames from the start, up to the first invalid frame or the limit. */
+/** Scans and verifies a segment's frames from the start, up to the first invalid frame or the limit. Not thread-safe. */
 public final class SegmentScanner {
-    private static final int WINDOW_BYTES = 1 << 20;
 
     private final FrameCursor cursor;
     private final SegmentIndex index;
     private final LastBlock lastBlock = new LastBlock();
     private final List<Extent> repairFrames = new ArrayList<>();
     private final long limit;
-    private LogEnd end;
     private int lastCrc;
     private long commitIndex;
     private long voteVersion;
@@ -29,73 +27,23 @@ public final class SegmentScanner {
     /** The first entry found that a newer version wrote; null if there is none, or it was later truncated. */
     private @Nullable BadFrameException newer;
 
+    /** The byte range of a frame. */
+    private record Extent(long offset, long end) {}
+
     /** @param limit the file offset at which reading stops */
-    public SegmentScanner(Disk.File file, SegmentHeader header, long firstFrame, int headerCrc, long limit) {
-        this(file, header, firstFrame, headerCrc, limit, WINDOW_BYTES);
+    public SegmentScanner(Disk.File file, SegmentHeader.Found found, long limit) {
+        this(file, found, limit, FrameCursor.WINDOW_BYTES);
     }
 
     /** @param windowBytes how much to read at once */
-    public SegmentScanner(
-            Disk.File file, SegmentHeader header, long firstFrame, int headerCrc, long limit, int windowBytes) {
+    public SegmentScanner(Disk.File file, SegmentHeader.Found found, long limit, int windowBytes) {
+        SegmentHeader header = found.header();
         this.limit = limit;
-        this.cursor = new FrameCursor(file, header.key(), firstFrame, limit, windowBytes);
-        this.index = new SegmentIndex(header.before(), firstFrame);
-        this.end = header.before();
-        this.lastCrc = headerCrc;
+        this.cursor = new FrameCursor(file, header.key(), found.length(), limit, windowBytes);
+        this.index = new SegmentIndex(header.before(), found.length());
+        this.lastCrc = found.crc();
         this.commitIndex = header.commitIndex();
-        this.durableUpTo = firstFrame;
-    }
-
-    /**
-     * The result of a scan.
-     *
-     * @param index the index of the valid frames
-     * @param lastCrc the checksum of the last valid frame, or of the header
-     * @param commitIndex the highest commit index recorded in the segment
-     * @param voteVersion the highest vote file version recorded in a frame; 0 for none
-     * @param durableUpTo the offset below which everything is known to have been fsynced
-     * @param lastBlock the content of the block in which the last valid frame ends
-     * @param repairFrames the extents of the repair frames
-     * @param problem why the scan stopped; null if it reached the limit
-     */
-    public record Result(
-            SegmentIndex index,
-            int lastCrc,
-            long commitIndex,
-            long voteVersion,
-            long durableUpTo,
-            LastBlock lastBlock,
-            List<Extent> repairFrames,
-            @Nullable BadFrameException problem) {
-
-        /** Maps a former frame boundary to the start of the repair frame that now covers it, if any. */
-        public long startOfFrame(long offset) {
-            for (Extent extent : repairFrames) {
-                if (extent.offset() < offset && offset < extent.end()) {
-                    return extent.offset();
-                }
-            }
-            return offset;
-        }
-    }
-
-    /** The byte range of a frame. */
-    record Extent(long offset, long end) {}
-
-    /** @param limit the file offset at which reading stops */
-    public static Result scan(Disk.File file, SegmentHeader header, long firstFrame, int headerCrc, long limit)
-            throws IOException {
-        SegmentScanner scan = new SegmentScanner(file, header, firstFrame, headerCrc, limit);
-        BadFrameException problem = scan.run();
-        return new Result(
-                scan.index,
-                scan.lastCrc,
-                scan.commitIndex,
-                scan.voteVersion,
-                scan.durableUpTo,
-                scan.lastBlock,
-                List.copyOf(scan.repairFrames),
-                problem);
+        this.durableUpTo = found.length();
     }
 
     /**
@@ -137,7 +85,6 @@ public final class SegmentScanner {
         index.startPoint();
         index.apply(standIn, index.endOffset(), after, configurationIndexes);
         index.startPoint();
-        end = after;
         lastCrc = crc;
         cursor.moveTo(index.endOffset());
     }
@@ -162,6 +109,26 @@ public final class SegmentScanner {
         return commitIndex;
     }
 
+    /** Returns the offset below which the frames' sync marks show that everything was fsynced. */
+    public long durableUpTo() {
+        return durableUpTo;
+    }
+
+    /** Returns the content of the block in which the last valid frame ends. */
+    public LastBlock lastBlock() {
+        return lastBlock;
+    }
+
+    /** Maps a former frame boundary to the start of the repair frame that now covers it, if any. */
+    public long startOfFrame(long offset) {
+        for (Extent extent : repairFrames) {
+            if (extent.offset() < offset && offset < extent.end()) {
+                return extent.offset();
+            }
+        }
+        return offset;
+    }
+
     private void take(Frame frame) throws BadFrameException {
         FrameHeader header = frame.header();
         checkFollows(frame);
@@ -171,7 +138,6 @@ public final class SegmentScanner {
         List<LogEntry> entries = knownEntries(frame);
         LogEnd after = endAfter(header, entries);
         index.apply(header, frame.offset(), after, configurationsIn(entries));
-        end = after;
         lastCrc = frame.crc();
         commitIndex = Math.max(commitIndex, header.commitIndex());
         voteVersion = Math.max(voteVersion, header.voteVersion());
@@ -220,6 +186,7 @@ public final class SegmentScanner {
 
     private void checkFollows(Frame frame) throws BadFrameException {
         FrameHeader header = frame.header();
+        LogEnd end = index.end();
         if (header.previousCrc() != lastCrc) {
             throw new BadFrameException(frame.offset(), 0, "the frame does not chain to the previous frame.");
         }

@@ -169,7 +169,7 @@ public final class LogRecovery {
         }
         SegmentHeader.Found newest = outline.newest();
         Path path = SegmentNames.log(directory, newest.header().sequence());
-        try (Disk.File file = SegmentFile.open(disk, path)) {
+        try (SegmentFile file = SegmentFile.open(disk, path)) {
             checkContinues(newest.header(), path);
             TailScan tail = TailScan.read(
                     file, path, newest, durable.within(newest.header().sequence()));

@@ -36,7 +36,7 @@ public final class TornWriteCleaner {
         } else if (from == tail.end()) {
             return;
         }
-        rewrite(file, path, new FrameCursor(file, key, from, tail.end(), PIECE_BYTES), tail.end());
+        rewrite(file, path, new FrameCursor(file, key, from, tail.end()), tail.end());
         clear(file, tail.end(), tail.nonZeroEnd());
         file.sync();
     }

@@ -5,6 +5,8 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.wal.format.Frame;
+import dev.pando.storage.wal.format.FrameCursor;
 import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.IndexFile;
 import dev.pando.storage.wal.format.LogEnd;
@@ -13,7 +15,6 @@ import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.SegmentNames;
-import dev.pando.storage.wal.recovery.TailScan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -189,7 +190,7 @@ final class ChainReconstructor {
         try (SegmentFile file = newest.open(disk)) {
             long end =
                     CorruptionScanner.ofNewest(file, newest.found(), 0).index().endOffset();
-            long nonZeroEnd = TailScan.nonZeroEnd(file, end, newest.header().segmentBytes());
+            long nonZeroEnd = file.nonZeroEnd(end, newest.header().segmentBytes());
             return nonZeroEnd > end ? new LogPosition(newest.header().sequence(), nonZeroEnd) : LogPosition.NONE;
         }
     }
@@ -206,7 +207,7 @@ final class ChainReconstructor {
                     .index()
                     .endOffset();
             long left = file.sizeOnDisk();
-            return end + FrameHeader.ALIGNMENT > left || TailScan.nonZeroEnd(file, end, left) > end;
+            return end + FrameHeader.ALIGNMENT > left || file.nonZeroEnd(end, left) > end;
         }
     }
 
@@ -349,10 +350,22 @@ final class ChainReconstructor {
         static Former read(Disk disk, SalvagedSegment salvaged, boolean isWhole) throws IOException {
             try (SegmentFile file = salvaged.open(disk)) {
                 SegmentHeader header = salvaged.header();
-                long nonZeroEnd = TailScan.nonZeroEnd(file, salvaged.found().length(), header.segmentBytes());
-                long durableUpTo = isWhole ? TailScan.endOfLastFrame(file, salvaged.found(), nonZeroEnd) : 0;
+                long nonZeroEnd = file.nonZeroEnd(salvaged.found().length(), header.segmentBytes());
+                long durableUpTo = isWhole ? endOfLastFrame(file, salvaged.found(), nonZeroEnd) : 0;
                 return new Former(header, CorruptionScanner.ofNewest(file, salvaged.found(), durableUpTo), nonZeroEnd);
             }
+        }
+
+        /** Returns the end of the last readable frame, ignoring earlier corruption; of the header if there is none. */
+        private static long endOfLastFrame(Disk.File file, SegmentHeader.Found found, long nonZeroEnd)
+                throws IOException {
+            FrameCursor cursor = new FrameCursor(file, found.header().key(), found.length(), file.size());
+            long end = found.length();
+            for (Frame frame = cursor.find(nonZeroEnd); frame != null; frame = cursor.find(nonZeroEnd)) {
+                end = frame.end();
+                cursor.moveTo(end);
+            }
+            return end;
         }
 
         LogEnd end() {

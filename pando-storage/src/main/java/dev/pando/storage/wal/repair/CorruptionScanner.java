@@ -15,7 +15,7 @@ import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentScanner;
-import dev.pando.storage.wal.recovery.TailScan;
+import dev.pando.storage.wal.recovery.TailClassifier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * disk.
  */
 public final class CorruptionScanner {
-    private static final int WINDOW_BYTES = 1 << 20;
 
     private final Disk.File file;
     private final SegmentHeader header;
@@ -41,8 +40,8 @@ public final class CorruptionScanner {
         this.file = file;
         this.header = found.header();
         this.limit = limit;
-        this.scan = new SegmentScanner(file, header, found.length(), found.crc(), limit);
-        this.finder = new FrameCursor(file, header.key(), found.length(), limit, WINDOW_BYTES);
+        this.scan = new SegmentScanner(file, found, limit);
+        this.finder = new FrameCursor(file, header.key(), found.length(), limit);
     }
 
     /**
@@ -88,24 +87,22 @@ public final class CorruptionScanner {
     static Result ofNewest(SegmentFile file, SegmentHeader.Found found, long durableUpTo) throws IOException {
         long size = found.header().segmentBytes();
         CorruptionScanner scanner = new CorruptionScanner(file, found, size);
+        TailClassifier classifier = new TailClassifier(file, found.header().key(), size, durableUpTo);
         boolean endsInCorruption = false;
         while (!endsInCorruption && scanner.scan.run() != null) {
-            long at = scanner.position();
-            long nonZeroEnd = TailScan.nonZeroEnd(file, at, size);
-            boolean isLost = file.isLost(at, nonZeroEnd);
-            boolean isMarked = at < durableUpTo
-                    || TailScan.findFrameWrittenAfterSync(file, found.header().key(), at, nonZeroEnd) != null;
-            if (isLost && !isMarked && scanner.isUnused()) {
+            long nonZeroEnd = classifier.nonZeroEnd(scanner.position());
+            TailClassifier.Kind kind = classifier.classify(scanner.position()).kind();
+            if (kind == TailClassifier.Kind.TORN) {
+                break;
+            }
+            if (kind == TailClassifier.Kind.UNREADABLE && scanner.isUnused()) {
                 scanner.skip(
                         Math.min(size, FrameHeader.align(nonZeroEnd)),
                         scanner.scan.lastCrc() + 1,
                         scanner.scan.index().end());
-                continue;
+            } else {
+                endsInCorruption = !scanner.skipCorruption(durableUpTo, nonZeroEnd);
             }
-            if (!isMarked && !isLost) { // a torn write, not corruption
-                break;
-            }
-            endsInCorruption = !scanner.skipCorruption(durableUpTo, nonZeroEnd);
         }
         scanner.extendOverTruncatedEntries(
                 scanner.scan.lastCrc(), scanner.scan.index().end());

@@ -134,24 +134,23 @@ public final class SealedSegmentCache implements AutoCloseable {
     public static SegmentIndex rebuild(Disk.File file, SealedSegment segment) throws IOException {
         SegmentHeader.Found found =
                 SegmentHeader.read(file, segment.path(), segment.key().group(), segment.sequence());
-        SegmentScanner.Result result =
-                SegmentScanner.scan(file, found.header(), found.length(), found.crc(), segment.end());
-        BadFrameException problem = result.problem();
+        SegmentScanner scan = new SegmentScanner(file, found, segment.end());
+        BadFrameException problem = scan.run();
         if (problem != null) {
             throw new CorruptLogException(
                     segment.path(),
                     problem.offset(),
-                    problem.index() > 0 ? problem.index() : result.index().end().index() + 1,
+                    problem.index() > 0 ? problem.index() : scan.index().end().index() + 1,
                     "in a sealed segment, " + problem.what());
         }
-        if (result.lastCrc() != segment.lastCrc()) {
+        if (scan.lastCrc() != segment.lastCrc()) {
             throw new CorruptLogException(
                     segment.path(),
                     segment.end(),
                     0,
                     "the segment's last frame does not match the checksum recorded in the next" + " segment's header.");
         }
-        return result.index();
+        return scan.index();
     }
 
     /** Writes an index file. A failure is harmless, because the index is rebuilt when needed. */

@@ -13,7 +13,6 @@ import java.io.IOException;
  * with the segment's salt, so no other data passes as a frame at any offset.
  */
 final class LenientFrameReader {
-    private static final int WINDOW_BYTES = 1 << 20;
 
     private final FrameCursor cursor;
     private final long limit;
@@ -40,7 +39,7 @@ final class LenientFrameReader {
      */
     static void run(Disk.File file, SegmentKey key, long from, long limit, Visitor visitor) throws IOException {
         if (from < limit) {
-            new LenientFrameReader(new FrameCursor(file, key, from, limit, WINDOW_BYTES), limit).run(visitor);
+            new LenientFrameReader(new FrameCursor(file, key, from, limit), limit).run(visitor);
         }
     }
 

@@ -115,8 +115,7 @@ public final class LogScrubber implements Scrub {
             try {
                 SegmentHeader.Found found =
                         SegmentHeader.read(file, segment.path(), segment.key().group(), segment.sequence());
-                this.scan = new SegmentScanner(
-                        file, found.header(), found.length(), found.crc(), segment.end(), PIECE_BYTES);
+                this.scan = new SegmentScanner(file, found, segment.end(), PIECE_BYTES);
             } catch (IOException | RuntimeException e) {
                 file.close();
                 throw e;

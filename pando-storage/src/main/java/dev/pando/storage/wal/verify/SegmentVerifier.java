@@ -7,6 +7,7 @@ import dev.pando.storage.Finding;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.Frame;
+import dev.pando.storage.wal.format.FrameCursor;
 import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.FrameType;
 import dev.pando.storage.wal.format.IndexFile;
@@ -14,7 +15,7 @@ import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.SegmentNames;
-import dev.pando.storage.wal.recovery.TailScan;
+import dev.pando.storage.wal.recovery.TailClassifier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,7 +55,6 @@ public final class SegmentVerifier {
     private long lastTerm;
     private long end;
     private int lastCrc;
-    private long durableUpTo;
     private long commitIndex;
 
     /** The end offset recorded by the segment's successor. Data after it is not part of the log. */
@@ -107,19 +107,7 @@ public final class SegmentVerifier {
         for (long salt :
                 new long[] {SegmentHeader.saltIn(file), IndexFile.saltIn(disk, SegmentNames.indexFileOf(path))}) {
             SegmentKey candidate = new SegmentKey(group, salt);
-            boolean[] fits = {false};
-            LenientFrameReader.run(file, candidate, SegmentHeader.BLOCK_BYTES, bytes, new LenientFrameReader.Visitor() {
-                @Override
-                public void frame(Frame frame) {
-                    fits[0] = true;
-                }
-
-                @Override
-                public void gap(long from, long to, BadFrameException why) {
-                    // part of the header, or corruption
-                }
-            });
-            if (fits[0]) {
+            if (new FrameCursor(file, candidate, SegmentHeader.BLOCK_BYTES, bytes).find(bytes) != null) {
                 return candidate;
             }
         }
@@ -152,7 +140,6 @@ public final class SegmentVerifier {
         @Override
         public void frame(Frame frame) {
             FrameHeader head = frame.header();
-            durableUpTo = Math.max(durableUpTo, head.syncMark());
             if (firstIndex == 0) {
                 firstIndex = head.firstIndex();
             }
@@ -234,19 +221,15 @@ public final class SegmentVerifier {
      * @param durable the offset up to which the vote file says that the segment was fsynced
      */
     void isNewest(long durable) throws IOException {
-        long known = Math.max(durable, durableUpTo);
-        Problem torn = problems.stream()
-                .filter(problem -> problem.frame() >= known)
-                .findFirst()
-                .orElse(null);
-        if (torn != null && !isLost(torn.frame())) {
-            tornAt = torn.frame();
-            tornLastIndex = lastIndex;
-            tornCommitIndex = commitIndex;
-            try (Disk.File file = SegmentFile.toRepair(disk, path)) {
+        try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
+            Problem torn = key == null ? null : findTornWrite(new TailClassifier(file, key, bytes, durable));
+            if (torn != null) {
+                tornAt = torn.frame();
+                tornLastIndex = lastIndex;
+                tornCommitIndex = commitIndex;
                 readFrames(file, tornAt);
+                problems.add(torn);
             }
-            problems.add(torn);
         }
         if (end < durable && problems.isEmpty()) {
             problem(
@@ -257,11 +240,15 @@ public final class SegmentVerifier {
         }
     }
 
-    /** Returns whether the disk has lost the data at an offset. A crash never causes this. */
-    private boolean isLost(long offset) throws IOException {
-        try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
-            return file.isLost(offset, TailScan.nonZeroEnd(file, offset, bytes));
+    /** Returns the first problem after the fsynced data if it is a torn write; otherwise null. */
+    private @Nullable Problem findTornWrite(TailClassifier classifier) throws IOException {
+        for (Problem problem : problems) {
+            TailClassifier.Kind kind = classifier.classify(problem.frame()).kind();
+            if (kind != TailClassifier.Kind.FSYNCED) {
+                return kind == TailClassifier.Kind.TORN ? problem : null;
+            }
         }
+        return null;
     }
 
     // ---- results ----
@@ -278,7 +265,8 @@ public final class SegmentVerifier {
         return bytes;
     }
 
-    @Nullable SegmentHeader header() {
+    @Nullable
+    SegmentHeader header() {
         return header == null ? null : header.header();
     }
 
