@@ -73,16 +73,16 @@ final class FsyncMutants {
                             """, "disk.rename(whole, pathOf(snapshot));")),
             Mutant.of(
                     "repaired-record-is-not-synced",
-                    "A running member does not fsync a record that it has repaired.",
-                    STORAGE.edit("wal/repair/SealedSegmentRepair", """
-                            .record(), range.offset());
+                    "A member does not fsync a record that it has repaired.",
+                    STORAGE.edit("wal/repair/SegmentPatcher", """
+                            .record(), records.get(i).offset());
                             }
                             file.sync();
-                            """, ".record(), range.offset()); }")),
+                            """, ".record(), records.get(i).offset()); }")),
             Mutant.of(
                     "repaired-frames-are-not-synced",
-                    "A running member does not fsync frames that it has rebuilt.",
-                    STORAGE.edit("wal/repair/SealedSegmentRepair", """
+                    "A member does not fsync frames that it has rebuilt.",
+                    STORAGE.edit("wal/repair/SegmentPatcher", """
                             file.write(frames, range.offset());
                             file.sync();
                             """, "file.write(frames, range.offset());")));

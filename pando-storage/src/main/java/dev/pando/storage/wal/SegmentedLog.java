@@ -20,6 +20,7 @@ import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.TermIndex;
 import dev.pando.storage.wal.format.VoteFile;
 import dev.pando.storage.wal.repair.SealedSegmentRepair;
+import dev.pando.storage.wal.segment.LogDirectory;
 import dev.pando.storage.wal.segment.SealedSegmentCache;
 import dev.pando.storage.wal.segment.SegmentChain;
 import dev.pando.storage.wal.verify.LogScrubber;
@@ -44,8 +45,7 @@ public final class SegmentedLog implements LogStore {
     /** The format version in which log files are written. */
     public static final int FORMAT = SegmentHeader.FORMAT;
 
-    private final Disk disk;
-    private final Path logDirectory;
+    private final LogDirectory directory;
     private final VoteFile vote;
     private final SegmentChain chain;
     private final SealedSegmentCache sealedSegments;
@@ -61,28 +61,36 @@ public final class SegmentedLog implements LogStore {
     private volatile @Nullable IOException failure;
     private volatile boolean closed;
 
-    private SegmentedLog(LogOpener.Opened opened) throws StorageException {
-        this.disk = opened.disk();
-        this.logDirectory = opened.logDirectory();
-        this.vote = opened.vote();
-        this.chain = opened.chain();
-        this.sealedSegments = opened.sealedSegments();
-        this.terms = opened.terms();
-        this.writer = opened.writer();
-        this.snapshots = opened.snapshots();
-        this.counts = opened.counts();
+    SegmentedLog(
+            LogDirectory directory,
+            VoteFile vote,
+            SegmentChain chain,
+            SealedSegmentCache sealedSegments,
+            TermIndex terms,
+            BatchWriter writer,
+            FileSnapshotStore snapshots,
+            WriteCounts counts)
+            throws StorageException {
+        this.directory = directory;
+        this.vote = vote;
+        this.chain = chain;
+        this.sealedSegments = sealedSegments;
+        this.terms = terms;
+        this.writer = writer;
+        this.snapshots = snapshots;
+        this.counts = counts;
         this.recoveredHardState = vote.state();
         this.recoveredLog = new StoredLog(
                 snapshots.point(),
-                writer.base().index(),
-                writer.base().term(),
-                writer.runs(),
+                chain.base().index(),
+                chain.base().term(),
+                terms.toList(),
                 writer.end().index(),
                 writer.end().timeMs(),
                 decode(writer.configurations()),
                 writer.commitIndex());
         this.lastIndex = writer.end().index();
-        this.baseIndex = writer.base().index();
+        this.baseIndex = chain.base().index();
     }
 
     /**
@@ -95,7 +103,7 @@ public final class SegmentedLog implements LogStore {
      */
     public static SegmentedLog open(Disk disk, Path directory, long group, LogOptions options, boolean mustExist)
             throws IOException {
-        return new SegmentedLog(new LogOpener(disk, directory, group, options).open(mustExist));
+        return new LogOpener(new LogDirectory(disk, directory, group, options)).open(mustExist);
     }
 
     private static List<StoredLog.ConfigurationAt> decode(Map<Long, LogEntry> entries) throws StorageException {
@@ -123,13 +131,14 @@ public final class SegmentedLog implements LogStore {
     @Override
     public void write(List<Ready.Persist> batch) throws IOException {
         checkUsable();
-        BatchPlan plan = BatchPlan.of(batch, writer.end(), vote.state().term(), writer.commitIndex(), writer::termAt);
+        BatchPlan plan = BatchPlan.of(batch, writer.end(), vote.state().term(), writer.commitIndex(), terms::termAt);
         HardState state = plan.hardState();
-        if (state != null && vote.isBehind(state)) {
-            throw new IllegalArgumentException("The term must not decrease, nor the vote change within a term: from "
-                    + vote.state() + " to " + state);
+        if (state != null) {
+            vote.checkMaySave(state);
         }
-        writer.check(plan);
+        if (plan.restart() != null) {
+            snapshots.checkMayInstall(plan.restart());
+        }
         try {
             BatchWriter.@Nullable Prepared prepared = plan.changesLog() ? writer.prepare(plan) : null;
             if (state != null && !state.equals(vote.state())) {
@@ -140,8 +149,8 @@ public final class SegmentedLog implements LogStore {
                 prepared.write(vote.version());
                 lastIndex = writer.end().index();
             }
-            rememberNewSegment();
-            baseIndex = writer.base().index();
+            recordNewSegment();
+            baseIndex = chain.base().index();
         } catch (StorageFullException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
@@ -153,7 +162,7 @@ public final class SegmentedLog implements LogStore {
      * Records a new segment in the vote file before any entry in it is acknowledged. Otherwise the loss of that segment
      * could not be detected.
      */
-    private void rememberNewSegment() throws IOException {
+    private void recordNewSegment() throws IOException {
         LogPosition durable = writer.durable();
         if (durable.sequence() != vote.log().sequence()) {
             vote.renew(durable);
@@ -211,7 +220,7 @@ public final class SegmentedLog implements LogStore {
         } catch (IOException | RuntimeException | Error e) {
             throw fail(e);
         }
-        baseIndex = writer.base().index();
+        baseIndex = chain.base().index();
         return baseIndex;
     }
 
@@ -219,24 +228,24 @@ public final class SegmentedLog implements LogStore {
     public long beginAfterSnapshot() throws IOException {
         checkUsable();
         writer.beginAfterSnapshot();
-        baseIndex = writer.base().index();
+        baseIndex = chain.base().index();
         return baseIndex;
     }
 
     @Override
     public Scrub scrub() {
-        return new LogScrubber(disk, chain, snapshots);
+        return new LogScrubber(directory.disk(), chain, snapshots);
     }
 
     @Override
-    public LiveRepair repair(CorruptLogException damage) throws IOException {
+    public LiveRepair repair(CorruptLogException corruption) throws IOException {
         checkUsable();
-        boolean isSealed = logDirectory.equals(damage.file().getParent())
-                && !chain.active().path().equals(damage.file());
+        boolean isSealed = directory.path().equals(corruption.file().getParent())
+                && !chain.active().path().equals(corruption.file());
         if (!isSealed) {
-            throw damage;
+            throw corruption;
         }
-        return new SealedSegmentRepair(disk, chain, sealedSegments, terms, damage.file());
+        return new SealedSegmentRepair(directory.disk(), chain, sealedSegments, terms, corruption.file());
     }
 
     @Override
@@ -256,7 +265,7 @@ public final class SegmentedLog implements LogStore {
 
     @Override
     public long logBytes() {
-        return writer.logBytes();
+        return chain.bytes();
     }
 
     @Override

@@ -214,20 +214,19 @@ public final class VoteFile implements AutoCloseable {
      * @param log how far the log is durable
      */
     public void save(HardState state, LogPosition log) throws IOException {
-        if (isBehind(state)) {
-            throw new IllegalArgumentException("The term must not decrease, nor the vote change within a term: from "
-                    + current.state() + " to " + state);
-        }
+        checkMaySave(state);
         write(state, log);
     }
 
-    /** Returns whether a state would be a regression: a lower term, or a different vote in the same term. */
-    public boolean isBehind(HardState state) {
+    /** @throws IllegalArgumentException if the state has a lower term, or a different vote in the same term */
+    public void checkMaySave(HardState state) {
         HardState now = current.state();
-        return state.term() < now.term()
-                || (state.term() == now.term()
-                        && now.vote() != null
-                        && !now.vote().equals(state.vote()));
+        boolean changesVote =
+                state.term() == now.term() && now.vote() != null && !now.vote().equals(state.vote());
+        if (state.term() < now.term() || changesVote) {
+            throw new IllegalArgumentException(
+                    "The term must not decrease, nor the vote change within a term: from " + now + " to " + state);
+        }
     }
 
     private void write(HardState state, LogPosition log) throws IOException {

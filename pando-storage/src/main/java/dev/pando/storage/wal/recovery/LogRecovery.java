@@ -16,8 +16,8 @@ import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentKey;
-import dev.pando.storage.wal.format.SegmentNames;
 import dev.pando.storage.wal.format.TermIndex;
+import dev.pando.storage.wal.segment.LogDirectory;
 import dev.pando.storage.wal.segment.SealedSegmentCache;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -33,29 +33,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines a log's contents at start-up. Follows the segment headers from the newest to the oldest, then reads each
- * sealed segment's index file and scans the whole newest segment. Changes nothing on disk.
+ * sealed segment's index file and scans the whole newest segment. Changes nothing on disk. Runs on the thread that opens the log.
  */
 public final class LogRecovery {
     private static final int CONFIGURATION_WINDOW_BYTES = 4096;
 
-    private final Disk disk;
-    private final Path directory;
-    private final long group;
+    private final LogDirectory directory;
     private final FileSnapshotStore snapshots;
     private final BiConsumer<SealedSegment, SegmentIndex> onRebuilt;
 
-    private final TermIndex runs = new TermIndex();
+    private final TermIndex terms = new TermIndex();
     private final NavigableMap<Long, LogEntry> configurations = new TreeMap<>();
 
     private LogRecovery(
-            Disk disk,
-            Path directory,
-            long group,
-            FileSnapshotStore snapshots,
-            BiConsumer<SealedSegment, SegmentIndex> onRebuilt) {
-        this.disk = disk;
+            LogDirectory directory, FileSnapshotStore snapshots, BiConsumer<SealedSegment, SegmentIndex> onRebuilt) {
         this.directory = directory;
-        this.group = group;
         this.snapshots = snapshots;
         this.onRebuilt = onRebuilt;
     }
@@ -68,7 +60,7 @@ public final class LogRecovery {
      * @param active the newest segment's header
      * @param tail the newest segment's contents, including any torn write
      * @param base the end of the log before the first stored entry
-     * @param runs the terms of the whole log
+     * @param terms the terms of the whole log
      * @param configurations the log's configuration entries by index, preceded by the latest one up to the base, if any
      */
     public record Found(
@@ -77,14 +69,14 @@ public final class LogRecovery {
             SegmentHeader.Found active,
             TailScan tail,
             LogEnd base,
-            TermIndex runs,
+            TermIndex terms,
             NavigableMap<Long, LogEntry> configurations) {
 
         /**
          * Returns whether the log lacks a snapshot's last entry: it ends earlier, or has another term at that index.
          */
         public boolean lacks(SnapshotPoint point) {
-            return point.index() > end().index() || runs.termAt(point.index()) != point.term();
+            return point.index() > end().index() || terms.termAt(point.index()) != point.term();
         }
 
         public LogEnd end() {
@@ -102,80 +94,67 @@ public final class LogRecovery {
      * @throws CorruptLogException if durable data is corrupt or missing
      */
     public static Found read(
-            Disk disk,
-            Path directory,
-            long group,
+            LogDirectory directory,
             List<Long> sequences,
             LogPosition durable,
             FileSnapshotStore snapshots,
             BiConsumer<SealedSegment, SegmentIndex> onRebuilt)
             throws IOException {
-        return new LogRecovery(disk, directory, group, snapshots, onRebuilt).run(sequences, durable);
+        return new LogRecovery(directory, snapshots, onRebuilt).run(sequences, durable);
     }
 
     /**
-     * A log's segments, oldest first, as described by their headers alone.
+     * Returns the sealed segments of a log under repair, from headers that may not all be on disk.
      *
-     * @param headers the headers of all segments
-     * @param sealed all segments but the newest
-     */
-    public record Outline(List<SegmentHeader.Found> headers, List<SealedSegment> sealed) {
-        SegmentHeader.Found newest() {
-            return headers.get(headers.size() - 1);
-        }
-    }
-
-    /**
-     * Builds the outline of a log under repair, from headers that may not all be on disk.
-     *
+     * @param headers the headers of all segments, oldest first
      * @throws CorruptLogException if the headers are inconsistent
      */
-    public static Outline outline(
-            Disk disk, Path directory, long group, List<SegmentHeader.Found> headers, FileSnapshotStore snapshots)
-            throws IOException {
-        return new LogRecovery(disk, directory, group, snapshots, (segment, index) -> {}).outline(headers);
+    public static List<SealedSegment> sealedSegments(
+            LogDirectory directory, List<SegmentHeader.Found> headers, FileSnapshotStore snapshots) throws IOException {
+        return new LogRecovery(directory, snapshots, (segment, index) -> {}).seal(headers);
     }
 
-    private Outline outline(List<Long> sequences, LogPosition durable) throws IOException {
-        if (sequences.get(sequences.size() - 1) < durable.sequence()) {
-            throw CorruptLogException.missing(
-                    SegmentNames.log(directory, durable.sequence()),
-                    "the file is missing, although the vote file records that the log reached this" + " segment.");
-        }
-        return outline(List.copyOf(followBack(sequences)));
-    }
-
-    private Outline outline(List<SegmentHeader.Found> headers) throws IOException {
-        checkBeginning(headers.get(0).header());
-        return new Outline(headers, seal(headers));
+    /** Returns the exception for a log that is committed up to a snapshot's last entry, but does not contain it. */
+    public static CorruptLogException conflictsWithSnapshot(Path newest, long commitIndex, SnapshotPoint point) {
+        return new CorruptLogException(
+                newest,
+                0,
+                point.index(),
+                "the log is committed up to entry " + commitIndex + ", but its entry " + point.index()
+                        + " conflicts with the snapshot, where that entry has term " + point.term() + ".");
     }
 
     private Found run(List<Long> sequences, LogPosition durable) throws IOException {
-        Outline outline = outline(sequences, durable);
-        SegmentHeader oldest = outline.headers().get(0).header();
+        if (sequences.get(sequences.size() - 1) < durable.sequence()) {
+            throw CorruptLogException.missing(
+                    directory.segment(durable.sequence()),
+                    "the file is missing, although the vote file records that the log reached this segment.");
+        }
+        List<SegmentHeader.Found> headers = List.copyOf(followBack(sequences));
+        List<SealedSegment> sealed = seal(headers);
+        SegmentHeader oldest = headers.get(0).header();
         LogEnd base = oldest.before();
-        runs.restartAfter(base.index(), base.term());
+        terms.restartAfter(base.index(), base.term());
         if (oldest.configuration() != null) {
             configurations.put(oldest.configuration().index(), oldest.configuration());
         }
         // A header written while the log was corrupt may hold an outdated configuration.
-        LogEntry covered = SegmentHeader.configurationOf(snapshots.point(), group);
+        LogEntry covered = SegmentHeader.configurationOf(snapshots.point(), directory.group());
         if (covered != null && covered.index() <= base.index()) {
             configurations.putIfAbsent(covered.index(), covered);
         }
-        List<SealedSegment> sealed = outline.sealed();
         for (SealedSegment segment : sealed) {
-            takeSealed(segment);
+            loadSealed(segment);
         }
-        SegmentHeader.Found newest = outline.newest();
-        Path path = SegmentNames.log(directory, newest.header().sequence());
-        try (SegmentFile file = SegmentFile.open(disk, path)) {
+        SegmentHeader.Found newest = headers.get(headers.size() - 1);
+        Path path = directory.segment(newest.header().sequence());
+        try (SegmentFile file = SegmentFile.open(directory.disk(), path)) {
             checkContinues(newest.header(), path);
             TailScan tail = TailScan.read(
                     file, path, newest, durable.within(newest.header().sequence()));
-            takeEntries(tail.index(), Long.MAX_VALUE);
-            takeConfigurations(file, path, newest.header().key(), tail.index(), Long.MAX_VALUE);
-            return new Found(sealed, path, newest, tail, base, runs, configurations);
+            loadTerms(tail.index(), Long.MAX_VALUE);
+            loadConfigurations(file, path, newest.header().key(), tail.index(), Long.MAX_VALUE);
+            return new Found(sealed, path, newest, tail, base, terms, configurations);
         }
     }
 
@@ -224,9 +203,9 @@ public final class LogRecovery {
      */
     private SegmentHeader.@Nullable Found readHeader(long sequence, SegmentHeader.@Nullable Found next)
             throws IOException {
-        Path path = SegmentNames.log(directory, sequence);
-        try (Disk.File file = SegmentFile.open(disk, path)) {
-            return SegmentHeader.read(file, path, group, sequence);
+        Path path = directory.segment(sequence);
+        try (Disk.File file = SegmentFile.open(directory.disk(), path)) {
+            return SegmentHeader.read(file, path, directory.group(), sequence);
         } catch (CorruptLogException e) {
             if (isCoveredBefore(next)) {
                 return null;
@@ -250,12 +229,14 @@ public final class LogRecovery {
         return next != null && snapshots.covers(next.header().before().index());
     }
 
-    private List<SealedSegment> seal(List<SegmentHeader.Found> headers) throws CorruptLogException {
+    /** Checks that the headers form a log, and returns all segments but the newest. */
+    private List<SealedSegment> seal(List<SegmentHeader.Found> headers) throws IOException {
+        checkBeginning(headers.get(0).header());
         List<SealedSegment> sealed = new ArrayList<>();
         for (int i = 0; i + 1 < headers.size(); i++) {
             SegmentHeader.Found found = headers.get(i);
             SegmentHeader next = headers.get(i + 1).header();
-            Path path = SegmentNames.log(directory, found.header().sequence());
+            Path path = directory.segment(found.header().sequence());
             long end = next.predecessor().end();
             if (end < found.length()
                     || end > found.header().segmentBytes()
@@ -274,10 +255,10 @@ public final class LogRecovery {
         return sealed;
     }
 
-    private void takeSealed(SealedSegment segment) throws IOException {
+    private void loadSealed(SealedSegment segment) throws IOException {
         checkContinues(segment.header(), segment.path());
-        SegmentIndex index = IndexFile.read(disk, segment);
-        try (Disk.File file = SegmentFile.open(disk, segment.path())) {
+        SegmentIndex index = IndexFile.read(directory.disk(), segment);
+        try (Disk.File file = SegmentFile.open(directory.disk(), segment.path())) {
             if (index == null) {
                 index = SealedSegmentCache.rebuild(file, segment);
                 onRebuilt.accept(segment, index);
@@ -289,14 +270,14 @@ public final class LogRecovery {
                         index.end().index() + 1,
                         "entries are missing between the end of this segment and the start of the next.");
             }
-            takeEntries(index, segment.limitIndex());
-            takeConfigurations(file, segment.path(), segment.key(), index, segment.limitIndex());
+            loadTerms(index, segment.limitIndex());
+            loadConfigurations(file, segment.path(), segment.key(), index, segment.limitIndex());
         }
     }
 
     private void checkContinues(SegmentHeader header, Path path) throws CorruptLogException {
         LogEnd before = header.before();
-        long term = runs.termAt(before.index());
+        long term = terms.termAt(before.index());
         if (term != before.term()) {
             throw new CorruptLogException(
                     path,
@@ -307,15 +288,15 @@ public final class LogRecovery {
         }
     }
 
-    private void takeEntries(SegmentIndex index, long limitIndex) {
+    private void loadTerms(SegmentIndex index, long limitIndex) {
         for (TermRun run : index.runs().toList()) {
             if (run.firstIndex() < limitIndex) {
-                runs.append(run.firstIndex(), run.term());
+                terms.append(run.firstIndex(), run.term());
             }
         }
     }
 
-    private void takeConfigurations(Disk.File file, Path path, SegmentKey key, SegmentIndex index, long limitIndex)
+    private void loadConfigurations(Disk.File file, Path path, SegmentKey key, SegmentIndex index, long limitIndex)
             throws IOException {
         for (SegmentIndex.Place place : index.configurations()) {
             if (place.index() < limitIndex) {
@@ -324,8 +305,8 @@ public final class LogRecovery {
         }
     }
 
-    static LogEntry readConfiguration(Disk.File file, Path path, SegmentKey key, SegmentIndex.Place place, long end)
-            throws IOException {
+    private static LogEntry readConfiguration(
+            Disk.File file, Path path, SegmentKey key, SegmentIndex.Place place, long end) throws IOException {
         try {
             FrameCursor cursor = new FrameCursor(file, key, place.offset(), end, CONFIGURATION_WINDOW_BYTES);
             List<LogEntry> entries = cursor.next().entries(place.index(), place.index());
@@ -341,9 +322,6 @@ public final class LogRecovery {
 
     private CorruptLogException inconsistentSegments(long sequence, SegmentHeader header, String what) {
         return new CorruptLogException(
-                SegmentNames.log(directory, sequence),
-                0,
-                header.firstIndex(),
-                "the segments are inconsistent: " + what);
+                directory.segment(sequence), 0, header.firstIndex(), "the segments are inconsistent: " + what);
     }
 }

@@ -3,7 +3,6 @@ package dev.pando.storage.wal.repair;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.LogOptions;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.FrameCursor;
@@ -15,6 +14,7 @@ import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.SegmentNames;
+import dev.pando.storage.wal.segment.LogDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,28 +42,21 @@ final class ChainReconstructor {
      */
     private static final long ANY_END = 2 * SegmentHeader.BLOCK_BYTES;
 
+    private final LogDirectory directory;
     private final Disk disk;
-    private final Path directory;
     private final long group;
-    private final LogOptions options;
-    private final @Nullable LogPosition remembered;
+    private final @Nullable LogPosition recordedDurable;
     private final FileSnapshotStore snapshots;
 
     /** What is known about each segment, by sequence number. */
     private final NavigableMap<Long, SalvagedSegment> segments = new TreeMap<>();
 
     private ChainReconstructor(
-            Disk disk,
-            Path directory,
-            long group,
-            LogOptions options,
-            @Nullable LogPosition remembered,
-            FileSnapshotStore snapshots) {
-        this.disk = disk;
+            LogDirectory directory, @Nullable LogPosition recordedDurable, FileSnapshotStore snapshots) {
         this.directory = directory;
-        this.group = group;
-        this.options = options;
-        this.remembered = remembered;
+        this.disk = directory.disk();
+        this.group = directory.group();
+        this.recordedDurable = recordedDurable;
         this.snapshots = snapshots;
     }
 
@@ -78,24 +71,18 @@ final class ChainReconstructor {
     /**
      * Finds the log's segments.
      *
-     * @param remembered how far the log was durable according to the vote file; null if that file is lost
+     * @param recordedDurable how far the log was durable according to the vote file; null if that file is lost
      * @throws dev.pando.storage.StorageException if a file belongs to another group or segment, or has a newer format
      */
-    static Found find(
-            Disk disk,
-            Path directory,
-            long group,
-            LogOptions options,
-            @Nullable LogPosition remembered,
-            FileSnapshotStore snapshots)
+    static Found find(LogDirectory directory, @Nullable LogPosition recordedDurable, FileSnapshotStore snapshots)
             throws IOException {
-        return new ChainReconstructor(disk, directory, group, options, remembered, snapshots).run();
+        return new ChainReconstructor(directory, recordedDurable, snapshots).run();
     }
 
     private Found run() throws IOException {
-        List<Long> present = SegmentNames.sequences(disk.list(directory));
+        List<Long> present = directory.sequences();
         long latest = present.isEmpty() ? 1 : Collections.max(present);
-        long newest = Math.max(latest, remembered == null ? sealedUpTo(latest) + 1 : remembered.sequence());
+        long newest = Math.max(latest, recordedDurable == null ? sealedUpTo(latest) + 1 : recordedDurable.sequence());
         for (long sequence : present) {
             SalvagedSegment salvaged = read(sequence);
             if (salvaged != null) {
@@ -108,7 +95,7 @@ final class ChainReconstructor {
 
     /** Returns {@code latest} if that segment was sealed, otherwise 0. Only a sealed segment has an index file. */
     private long sealedUpTo(long latest) throws IOException {
-        Path indexFile = SegmentNames.indexFileOf(SegmentNames.log(directory, latest));
+        Path indexFile = SegmentNames.indexFileOf(directory.segment(latest));
         return disk.exists(indexFile) ? latest : 0;
     }
 
@@ -172,7 +159,7 @@ final class ChainReconstructor {
     private LogPosition endOf(long newest) throws IOException {
         SalvagedSegment salvaged = segments.get(newest);
         if (salvaged != null && !isEndLost(salvaged)) {
-            return remembered == null ? afterAllData(salvaged) : remembered;
+            return recordedDurable == null ? afterAllData(salvaged) : recordedDurable;
         }
         if (salvaged == null) {
             segments.put(newest, lostNewest(newest));
@@ -201,8 +188,9 @@ final class ChainReconstructor {
             if (!file.isTruncated()) {
                 return false;
             }
-            long durable =
-                    remembered == null ? 0 : remembered.within(newest.header().sequence());
+            long durable = recordedDurable == null
+                    ? 0
+                    : recordedDurable.within(newest.header().sequence());
             long end = CorruptionScanner.ofNewest(file, newest.found(), durable)
                     .index()
                     .endOffset();
@@ -215,12 +203,12 @@ final class ChainReconstructor {
 
     /** Reads or reconstructs a segment's header; returns null if the segment is unusable. */
     private @Nullable SalvagedSegment read(long sequence) throws IOException {
-        Path path = SegmentNames.log(directory, sequence);
+        Path path = directory.segment(sequence);
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
             try {
                 return new SalvagedSegment(
                         path, SegmentHeader.readOfAny(file, path, group, sequence), SalvagedSegment.State.INTACT);
-            } catch (CorruptLogException damaged) {
+            } catch (CorruptLogException e) {
                 SegmentHeader.Found corrected = SegmentHeader.readCorrected(file, path, group, sequence);
                 SegmentHeader.Found found = corrected == null ? headerOf(file, path, sequence) : corrected;
                 return found == null ? null : new SalvagedSegment(path, found, SalvagedSegment.State.WITHOUT_HEADER);
@@ -257,7 +245,7 @@ final class ChainReconstructor {
     /** Estimates the file's original size. Unless it has a usual segment size, the file may have been truncated. */
     private long sizeOf(SegmentFile file) throws IOException {
         long size = file.size();
-        boolean isUsual = size == options.segmentBytes()
+        boolean isUsual = size == directory.options().segmentBytes()
                 || segments.values().stream()
                         .anyMatch(other ->
                                 other.isHeaderIntact() && other.header().segmentBytes() == size);
@@ -276,19 +264,19 @@ final class ChainReconstructor {
         if (isCovered(before)) {
             return SegmentHeader.Predecessor.NONE;
         }
-        Former former = formerWith(before.index(), sequence);
+        Candidate candidate = candidateWith(before.index(), sequence);
         long between = sequence - 1;
-        if (between > (former == null ? 0 : former.header().sequence())) {
+        if (between > (candidate == null ? 0 : candidate.header().sequence())) {
             return new SegmentHeader.Predecessor(between, ANY_END, 0);
         }
-        return former == null ? null : former.asDamagedPredecessor();
+        return candidate == null ? null : candidate.asCorruptPredecessor();
     }
 
     // ---- lost segments ----
 
     /** Models a lost newest segment, for which the end of the log is unknown. */
     private SalvagedSegment lostNewest(long sequence) throws IOException {
-        return lost(sequence, formerWith(Long.MAX_VALUE, sequence), Long.MAX_VALUE, 0);
+        return lost(sequence, candidateWith(Long.MAX_VALUE, sequence), Long.MAX_VALUE, 0);
     }
 
     /** Models a lost segment, using the end that its successor's header records. */
@@ -296,44 +284,48 @@ final class ChainReconstructor {
         long sequence = next.predecessor().sequence();
         long last = next.before().index();
         return lost(
-                sequence, formerWith(last, sequence), last, next.predecessor().end());
+                sequence,
+                candidateWith(last, sequence),
+                last,
+                next.predecessor().end());
     }
 
     /** @param last an index that the segment is known to have reached */
-    private SalvagedSegment lost(long sequence, @Nullable Former former, long last, long endOffset) {
+    private SalvagedSegment lost(long sequence, @Nullable Candidate candidate, long last, long endOffset) {
         SnapshotPoint point = snapshots.point();
         LogEnd before = new LogEnd(point.index(), point.term(), point.timeMs());
         SegmentHeader.Predecessor predecessor = SegmentHeader.Predecessor.NONE;
-        if (former != null) {
-            before = former.endBelow(last);
-            boolean hasEntries = before.index() >= former.header().firstIndex();
-            predecessor = hasEntries ? former.asPredecessor() : former.header().predecessor();
+        if (candidate != null) {
+            before = candidate.endBelow(last);
+            boolean hasEntries = before.index() >= candidate.header().firstIndex();
+            predecessor =
+                    hasEntries ? candidate.asPredecessor() : candidate.header().predecessor();
         }
         SegmentHeader header = new SegmentHeader(
                 new SegmentKey(group, 0),
                 sequence,
-                SalvagedSegment.inBlocks(Math.max(options.segmentBytes(), endOffset)),
+                SalvagedSegment.inBlocks(Math.max(directory.options().segmentBytes(), endOffset)),
                 before,
                 predecessor,
                 Math.min(before.index(), point.index()),
                 null);
         return new SalvagedSegment(
-                SegmentNames.log(directory, sequence),
+                directory.segment(sequence),
                 new SegmentHeader.Found(header, header.length(), 0),
                 SalvagedSegment.State.LOST);
     }
 
     /** Returns the newest earlier segment that holds or held an entry; null if there is none. */
-    private @Nullable Former formerWith(long index, long sequence) throws IOException {
+    private @Nullable Candidate candidateWith(long index, long sequence) throws IOException {
         SalvagedSegment salvaged = before(sequence, index);
-        return salvaged == null ? null : Former.read(disk, salvaged, false);
+        return salvaged == null ? null : Candidate.read(disk, salvaged, false);
     }
 
     /** Returns that segment as a predecessor if it holds the entry with the given term, ignoring earlier corruption. */
     private SegmentHeader.@Nullable Predecessor endingWith(LogEnd end, long sequence) throws IOException {
         SalvagedSegment salvaged = before(sequence, end.index());
-        Former former = salvaged == null ? null : Former.read(disk, salvaged, true);
-        return former != null && former.has(end) ? former.asPredecessor() : null;
+        Candidate candidate = salvaged == null ? null : Candidate.read(disk, salvaged, true);
+        return candidate != null && candidate.has(end) ? candidate.asPredecessor() : null;
     }
 
     private @Nullable SalvagedSegment before(long sequence, long index) {
@@ -344,15 +336,16 @@ final class ChainReconstructor {
     }
 
     /** A candidate predecessor of a segment that no longer records which segment it continued. */
-    private record Former(SegmentHeader header, CorruptionScanner.Result result, long nonZeroEnd) {
+    private record Candidate(SegmentHeader header, CorruptionScanner.Result result, long nonZeroEnd) {
 
-        /** @param isWhole whether readable frames at the end count even if earlier data is corrupt */
-        static Former read(Disk disk, SalvagedSegment salvaged, boolean isWhole) throws IOException {
+        /** @param ignoresCorruption whether readable frames at the end count even if earlier data is corrupt */
+        static Candidate read(Disk disk, SalvagedSegment salvaged, boolean ignoresCorruption) throws IOException {
             try (SegmentFile file = salvaged.open(disk)) {
                 SegmentHeader header = salvaged.header();
                 long nonZeroEnd = file.nonZeroEnd(salvaged.found().length(), header.segmentBytes());
-                long durableUpTo = isWhole ? endOfLastFrame(file, salvaged.found(), nonZeroEnd) : 0;
-                return new Former(header, CorruptionScanner.ofNewest(file, salvaged.found(), durableUpTo), nonZeroEnd);
+                long durableUpTo = ignoresCorruption ? endOfLastFrame(file, salvaged.found(), nonZeroEnd) : 0;
+                return new Candidate(
+                        header, CorruptionScanner.ofNewest(file, salvaged.found(), durableUpTo), nonZeroEnd);
             }
         }
 
@@ -383,7 +376,7 @@ final class ChainReconstructor {
         }
 
         /** Returns this segment as a predecessor that includes its invalid tail; null if it has none. */
-        SegmentHeader.@Nullable Predecessor asDamagedPredecessor() {
+        SegmentHeader.@Nullable Predecessor asCorruptPredecessor() {
             return nonZeroEnd > result.index().endOffset()
                     ? new SegmentHeader.Predecessor(
                             header.sequence(), FrameHeader.align(nonZeroEnd), result.lastCrc() + 1)

@@ -92,6 +92,15 @@ sealed interface CorruptRange {
             return new LostFrames(offset, newEndOffset, previousCrc, newNextCrc, before, termsBefore, newAfter);
         }
 
+        /** Returns the term that an entry of this segment had before the lost frames were written; 0 if it had none. */
+        long termBefore(long index) {
+            long term = 0;
+            for (TermRun run : termsBefore) {
+                term = run.firstIndex() <= index ? run.term() : term;
+            }
+            return term;
+        }
+
         int length() {
             return Math.toIntExact(endOffset - offset);
         }

@@ -1,14 +1,11 @@
 package dev.pando.storage.wal.repair;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.Disk;
-import dev.pando.storage.LogOptions;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentHeader;
-import dev.pando.storage.wal.format.SegmentKey;
+import dev.pando.storage.wal.segment.LogDirectory;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
@@ -17,18 +14,19 @@ import java.util.Objects;
  * not fit if several segments were lost or the end is unknown; the successor's header is then first rewritten with a
  * new end.
  */
-record LostSegmentRebuilder(Disk disk, Path directory, long group, LogOptions options, CorruptionMap log) {
+record LostSegmentRebuilder(LogDirectory directory, CorruptionMap log) {
     /**
-     * Writes the segment.
+     * Writes the segment, which also replaces any lost segments just before it.
      *
-     * @param at its position in the list of parts; not the newest
+     * @param at its position in the list of segments; not the newest
      * @param before the entry that the segment continues from
      * @param entries all lost entries after that one
      */
     void put(int at, LogEnd before, List<LogEntry> entries) throws IOException {
-        SealedSegment lost = Objects.requireNonNull(log.part(at).sealed());
+        directory.prepareForNewSegment();
+        SealedSegment lost = Objects.requireNonNull(log.segment(at).sealed());
         SegmentHeader header = new SegmentHeader(
-                new SegmentKey(group, options.random().nextLong()),
+                directory.newKey(),
                 lost.sequence(),
                 0,
                 before,
@@ -36,18 +34,19 @@ record LostSegmentRebuilder(Disk disk, Path directory, long group, LogOptions op
                 Math.min(before.index(), log.snapshot().index()),
                 log.configurationAt(before.index()));
         RepairSegmentWriter segment = new RepairSegmentWriter(header, entries);
-        if (!segment.write(disk, directory, options, lost.end(), lost.lastCrc())) {
+        if (!segment.write(directory, lost.end(), lost.lastCrc())) {
             long end = segment.length();
-            log.part(at + 1)
+            log.segment(at + 1)
                     .salvaged()
                     .withPredecessor(new SegmentHeader.Predecessor(lost.sequence(), end, lost.lastCrc()))
-                    .writeHeader(disk);
-            if (!segment.write(disk, directory, options, end, lost.lastCrc())) {
+                    .writeHeader(directory.disk());
+            if (!segment.write(directory, end, lost.lastCrc())) {
                 throw new IllegalStateException(
                         lost.path() + ": the entries do not fit into the segment that was sized for them.");
             }
         }
-        options.notices()
+        directory
+                .notices()
                 .info(
                         "{}: rebuilt the lost segment with entries {} to {}.",
                         lost.path(),
@@ -57,8 +56,8 @@ record LostSegmentRebuilder(Disk disk, Path directory, long group, LogOptions op
 
     /** Returns the newest segment with an entry up to the given one; none if the log starts after it. */
     private SegmentHeader.Predecessor predecessor(LogEnd before) {
-        SealedSegment former = log.part(log.partOf(before.index())).sealed();
-        return before.index() < log.part(0).firstIndex() || former == null
+        SealedSegment former = log.segment(log.positionOf(before.index())).sealed();
+        return before.index() < log.segment(0).firstIndex() || former == null
                 ? SegmentHeader.Predecessor.NONE
                 : former.asPredecessor();
     }

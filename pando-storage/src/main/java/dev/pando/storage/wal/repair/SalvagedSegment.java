@@ -2,9 +2,9 @@ package dev.pando.storage.wal.repair;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.segment.LogDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,15 +78,15 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
      * @param configuration the latest configuration before the segment
      * @param unreadableBlocks the blocks that were unreadable during the scan
      */
-    void restore(Disk disk, @Nullable LogEntry configuration, List<Long> unreadableBlocks, Notices notices)
+    void restore(LogDirectory directory, @Nullable LogEntry configuration, List<Long> unreadableBlocks)
             throws IOException {
-        try (SegmentFile file = open(disk)) {
+        try (SegmentFile file = open(directory.disk())) {
             file.lengthen();
             file.overwriteUnreadable(unreadableBlocks);
         }
         if (state == State.WITHOUT_HEADER) {
-            withHeader(header().withConfiguration(configuration)).writeHeader(disk);
-            notices.info("{}: repaired the corrupt segment header.", path);
+            withHeader(header().withConfiguration(configuration)).writeHeader(directory.disk());
+            directory.notices().info("{}: repaired the corrupt segment header.", path);
         }
     }
 

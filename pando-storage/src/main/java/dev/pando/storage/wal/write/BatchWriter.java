@@ -1,7 +1,6 @@
 package dev.pando.storage.wal.write;
 
 import dev.pando.core.SnapshotPoint;
-import dev.pando.core.TermRun;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
@@ -22,6 +21,7 @@ import dev.pando.storage.wal.format.SegmentScanner;
 import dev.pando.storage.wal.format.TermIndex;
 import dev.pando.storage.wal.recovery.LogRecovery;
 import dev.pando.storage.wal.segment.ActiveSegment;
+import dev.pando.storage.wal.segment.LogDirectory;
 import dev.pando.storage.wal.segment.LogReader;
 import dev.pando.storage.wal.segment.RefCountedFile;
 import dev.pando.storage.wal.segment.SealedSegmentCache;
@@ -46,7 +46,7 @@ public final class BatchWriter {
      * The next segment is preallocated once 1/n of the active one is used, since that can take as long as using the
      * rest.
      */
-    private static final int PREPARED_AFTER = 8;
+    private static final int PREALLOCATE_AFTER = 8;
 
     private final Disk disk;
     private final Path directory;
@@ -62,24 +62,22 @@ public final class BatchWriter {
     private final LargeWriteDetector largeWrites;
     private final SegmentSpace space;
 
-    private final TermIndex runs;
+    private final TermIndex terms;
     private final NavigableMap<Long, LogEntry> configurations;
     private LogEnd end;
     private long commitIndex;
 
     /** @param found the recovered log from which {@code chain} was built; this writer takes ownership of it */
     public BatchWriter(
-            Disk disk,
-            Path directory,
-            LogOptions options,
+            LogDirectory log,
             SegmentChain chain,
             SealedSegmentCache sealedSegments,
             FileSnapshotStore snapshots,
             LogRecovery.Found found,
             WriteCounts counts) {
-        this.disk = disk;
-        this.directory = directory;
-        this.options = options;
+        this.disk = log.disk();
+        this.directory = log.path();
+        this.options = log.options();
         this.chain = chain;
         this.sealedSegments = sealedSegments;
         this.snapshots = snapshots;
@@ -89,8 +87,8 @@ public final class BatchWriter {
         this.largeWrites = new LargeWriteDetector(options.unfilledFrom());
         this.space = new SegmentSpace(spares);
         this.counts = counts;
-        this.runs = found.runs();
-        this.reader = new LogReader(disk, chain, sealedSegments, runs);
+        this.terms = found.terms();
+        this.reader = new LogReader(disk, chain, sealedSegments, terms);
         this.configurations = found.configurations();
         this.end = found.end();
         this.commitIndex =
@@ -102,14 +100,14 @@ public final class BatchWriter {
         private final BatchPlan batch;
         private final List<BatchLayout.Step> steps;
         private final Deque<SegmentPreallocator.Spare> reserved;
-        private final LogEnd endAfterCut;
+        private final LogEnd endAfterTruncation;
 
         private Prepared(BatchPlan batch, List<BatchLayout.Step> steps, Deque<SegmentPreallocator.Spare> reserved)
                 throws IOException {
             this.batch = batch;
             this.steps = steps;
             this.reserved = reserved;
-            this.endAfterCut =
+            this.endAfterTruncation =
                     batch.truncateFrom() > 0 ? endAt(batch.truncateFrom() - 1) : end; // unused with a restart
         }
 
@@ -121,10 +119,10 @@ public final class BatchWriter {
         public void write(long voteVersion) throws IOException {
             commitIndex = batch.commitIndex();
             if (batch.truncateFrom() > 0) {
-                runs.truncate(batch.truncateFrom());
+                terms.truncate(batch.truncateFrom());
                 configurations.tailMap(batch.truncateFrom(), true).clear();
             }
-            end = endAfterCut;
+            end = endAfterTruncation;
             for (BatchLayout.Step step : steps) {
                 if (step instanceof BatchLayout.Restart) {
                     restart(Objects.requireNonNull(batch.restart()), reserved.remove());
@@ -141,12 +139,12 @@ public final class BatchWriter {
             }
             commitIndex = Math.min(commitIndex, end.index());
             counts.wrote(batch.entries());
-            prepareAhead();
+            preallocateAhead();
         }
     }
 
     /** Records that the whole active segment is preallocated. */
-    public void beginFilled() {
+    public void markActivePreallocated() {
         space.isFilled(chain.active().header().segmentBytes());
     }
 
@@ -154,27 +152,8 @@ public final class BatchWriter {
         return end;
     }
 
-    /** Returns the end of the log before the first stored entry. */
-    public LogEnd base() {
-        return chain.base();
-    }
-
-    /** Returns the term of the base entry or of a later one. */
-    public long termAt(long index) {
-        return runs.termAt(index);
-    }
-
     public long commitIndex() {
         return commitIndex;
-    }
-
-    /** May be called from any thread. */
-    public long logBytes() {
-        return chain.bytes();
-    }
-
-    public List<TermRun> runs() {
-        return runs.toList();
     }
 
     public NavigableMap<Long, LogEntry> configurations() {
@@ -183,13 +162,6 @@ public final class BatchWriter {
 
     public LogReader reader() {
         return reader;
-    }
-
-    /** @throws IllegalArgumentException if the batch's restart snapshot has not been received, or is outdated */
-    public void check(BatchPlan batch) {
-        if (batch.restart() != null) {
-            snapshots.checkMayInstall(batch.restart());
-        }
     }
 
     /**
@@ -294,7 +266,7 @@ public final class BatchWriter {
     private void append(List<LogEntry> entries, long voteVersion) throws IOException {
         LogEntry first = entries.get(0);
         end = frames.append(entries, context(first.index(), voteVersion));
-        runs.append(first.index(), first.term());
+        terms.append(first.index(), first.term());
         for (EntryRun run : Entries.runsOf(entries)) {
             if (run.first().kind() == EntryKind.CONFIG) {
                 configurations.put(run.first().index(), run.first());
@@ -336,10 +308,10 @@ public final class BatchWriter {
         if (header.predecessor().sequence() == former.sequence()) {
             SealedSegmentCache.writeIndexFile(disk, former, old.index(), options.notices());
         }
-        List<SealedSegment> dead = chain.roll(former, next);
+        List<SealedSegment> obsolete = chain.roll(former, next);
         moveTo(next, headerCrc, spare);
         old.file().release();
-        drop(dead);
+        delete(obsolete);
     }
 
     private void moveTo(ActiveSegment next, int headerCrc, SegmentPreallocator.Spare spare) {
@@ -364,16 +336,16 @@ public final class BatchWriter {
         counts.synced();
 
         ActiveSegment next = open(path, header, first.capacity());
-        List<SealedSegment> dead = chain.restart(old.sealed(frames.lastCrc()), next);
+        List<SealedSegment> obsolete = chain.restart(old.sealed(frames.lastCrc()), next);
         moveTo(next, SegmentHeader.crcIn(first), spare);
         old.file().release();
         end = header.before();
-        runs.restartAfter(end.index(), end.term());
+        terms.restartAfter(end.index(), end.term());
         configurations.clear();
         if (header.configuration() != null) {
             configurations.put(header.configuration().index(), header.configuration());
         }
-        drop(dead);
+        delete(obsolete);
     }
 
     /**
@@ -391,7 +363,7 @@ public final class BatchWriter {
             return;
         }
         trimToBase();
-        drop(covered);
+        delete(covered);
     }
 
     /**
@@ -401,7 +373,7 @@ public final class BatchWriter {
         SnapshotPoint point = snapshots.point();
         boolean isInLog = point.index() > chain.base().index()
                 && point.index() <= end.index()
-                && runs.termAt(point.index()) == point.term();
+                && terms.termAt(point.index()) == point.term();
         if (isInLog && !snapshots.isDamaged()) {
             chain.hideUpTo(new LogEnd(point.index(), point.term(), point.timeMs()));
             trimToBase();
@@ -411,7 +383,7 @@ public final class BatchWriter {
     private void trimToBase() {
         commitIndex = Math.max(commitIndex, Math.min(snapshots.point().index(), end.index()));
         LogEnd base = chain.base();
-        runs.beginAfter(base.index(), base.term());
+        terms.beginAfter(base.index(), base.term());
         Long inEffect = configurations.floorKey(base.index());
         if (inEffect != null) {
             configurations.headMap(inEffect, false).clear();
@@ -452,8 +424,8 @@ public final class BatchWriter {
     }
 
     /** Deletes segments. A failure is harmless, because the next start deletes them. */
-    private void drop(List<SealedSegment> dead) throws IOException {
-        for (SealedSegment segment : dead) {
+    private void delete(List<SealedSegment> obsolete) throws IOException {
+        for (SealedSegment segment : obsolete) {
             sealedSegments.forget(segment);
             try {
                 disk.delete(segment.indexFile());
@@ -465,10 +437,10 @@ public final class BatchWriter {
         }
     }
 
-    private void prepareAhead() throws IOException {
+    private void preallocateAhead() throws IOException {
         ActiveSegment active = chain.active();
         spares.setWritesLarge(largeWrites.areWritesLarge());
-        if (frames.position() > active.header().segmentBytes() / PREPARED_AFTER
+        if (frames.position() > active.header().segmentBytes() / PREALLOCATE_AFTER
                 || (space.isUnfilled() && !largeWrites.areWritesLarge())) {
             spares.prepareAhead();
         }
@@ -479,7 +451,7 @@ public final class BatchWriter {
         ActiveSegment active = chain.active();
         if (space.isUnfilled()) {
             largeWrites.reset();
-            prepareAhead();
+            preallocateAhead();
             long wanted = frames.position() + BatchLayout.reserveBytes(options.segmentBytes());
             space.ensure(active.file().file(), active.header().segmentBytes(), frames.nextBlock(), wanted);
         }
@@ -492,28 +464,22 @@ public final class BatchWriter {
     }
 
     /** Creates the first segment of a new log. */
-    public static void createFirst(Disk disk, Path directory, long group, LogOptions options) throws IOException {
-        SegmentPreallocator.Spare spare =
-                new SegmentPreallocator(disk, directory, options).take(options.segmentBytes());
+    public static void createFirst(LogDirectory log) throws IOException {
+        SegmentPreallocator.Spare spare = takeSpare(log, log.options().segmentBytes());
         SegmentHeader header = new SegmentHeader(
-                new SegmentKey(group, options.random().nextLong()),
-                1,
-                spare.bytes(),
-                LogEnd.EMPTY,
-                SegmentHeader.Predecessor.NONE,
-                0,
-                null);
-        nameSegment(disk, directory, header.encode(), spare, SegmentNames.log(directory, 1));
+                log.newKey(), 1, spare.bytes(), LogEnd.EMPTY, SegmentHeader.Predecessor.NONE, 0, null);
+        nameSegment(log.disk(), log.path(), header.encode(), spare, log.segment(1));
     }
 
     /** Creates the segment that resets the log to a durable snapshot. */
-    public static void createAfter(
-            Disk disk, Path directory, long group, LogOptions options, long sequence, SnapshotPoint point)
-            throws IOException {
-        SegmentKey key = new SegmentKey(group, options.random().nextLong());
-        long minBytes = 2L * SegmentHeader.after(point, key, sequence, 0).length();
-        SegmentPreallocator.Spare spare = new SegmentPreallocator(disk, directory, options).take(minBytes);
-        SegmentHeader header = SegmentHeader.after(point, key, sequence, spare.bytes());
-        nameSegment(disk, directory, header.encode(), spare, SegmentNames.log(directory, sequence));
+    public static void createAfter(LogDirectory log, long sequence, SnapshotPoint point) throws IOException {
+        SegmentHeader header = SegmentHeader.after(point, log.newKey(), sequence, 0);
+        SegmentPreallocator.Spare spare = takeSpare(log, 2L * header.length());
+        nameSegment(log.disk(), log.path(), header.withBytes(spare.bytes()).encode(), spare, log.segment(sequence));
+    }
+
+    /** Preallocates one segment file for a log that is not open. */
+    public static SegmentPreallocator.Spare takeSpare(LogDirectory log, long minBytes) throws IOException {
+        return new SegmentPreallocator(log.disk(), log.path(), log.options()).take(minBytes);
     }
 }
