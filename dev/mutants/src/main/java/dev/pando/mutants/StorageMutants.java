@@ -74,16 +74,12 @@ final class StorageMutants {
             Mutant.of(
                     "s18-cut-deletes-before-it-is-durable",
                     "Files of a suffix that is cut are deleted before what says so is durable.",
-                    STORAGE.edit(
-                            "wal/write/BatchWriter",
-                            "nameSegment(disk, directory, encoded, spare, path);\n counts.synced();",
-                            """
+                    STORAGE.edit("wal/write/BatchWriter", "ActiveSegment next = create(header, encoded, spare);", """
                             for (SealedSegment doomed : chain.sealedFrom(firstIndex)) {
                                 disk.delete(doomed.path());
                                 disk.syncDirectory(directory);
                             }
-                            nameSegment(disk, directory, encoded, spare, path);
-                            counts.synced();
+                            ActiveSegment next = create(header, encoded, spare);
                             """),
                     STORAGE.edit("wal/segment/SegmentChain", "synchronized ActiveSegment active() {", """
                             synchronized List<SealedSegment> sealedFrom(long firstIndex) {
@@ -193,8 +189,8 @@ final class StorageMutants {
                             "if (problem != null && false) {"),
                     STORAGE.edit(
                             "wal/segment/SealedSegmentCache",
-                            "if (scan.lastCrc() != segment.lastCrc()) {",
-                            "if (problem == null && scan.lastCrc() != segment.lastCrc()) {"),
+                            "segment.checkLastCrc(scan.lastCrc());",
+                            "if (problem == null) { segment.checkLastCrc(scan.lastCrc()); }"),
                     STORAGE.edit(
                             "wal/recovery/LogRecovery",
                             "if (index.end().index() < segment.limitIndex() - 1) {",
@@ -202,7 +198,10 @@ final class StorageMutants {
             Mutant.of(
                     "s27-leftovers-of-a-torn-write-come-back",
                     "What stands behind a torn frame is not cleared, and continues whatever comes to end there.",
-                    STORAGE.edit("wal/recovery/TornWriteCleaner", "clear(file, tail.end(), tail.nonZeroEnd());", ""),
+                    STORAGE.edit(
+                            "wal/recovery/TornWriteCleaner",
+                            "SegmentFile.writeZeros(file, tail.end(), tail.nonZeroEnd());",
+                            ""),
                     STORAGE.edit(
                             "wal/format/SegmentScanner", "if (header.previousCrc() != lastCrc) {", "if (false) {")),
             Mutant.of(

@@ -79,11 +79,12 @@ final class LogOpener {
     private SegmentedLog open(List<Long> sequences, VoteFile vote) throws IOException {
         FileSnapshotStore snapshots = directory.findSnapshots();
         Map<SealedSegment, SegmentIndex> rebuilt = new LinkedHashMap<>();
-        LogRecovery.Found found = LogRecovery.read(directory, sequences, vote.log(), snapshots, (segment, index) -> {
-            if (rebuilt.size() < MAX_REBUILT) { // the rest are rebuilt again when first read
-                rebuilt.put(segment, index);
-            }
-        });
+        LogRecovery.Found found = new LogRecovery(directory, snapshots)
+                .read(sequences, vote.log(), (segment, index) -> {
+                    if (rebuilt.size() < MAX_REBUILT) { // the rest are rebuilt again when first read
+                        rebuilt.put(segment, index);
+                    }
+                });
         ProtocolLevelCheck.check(
                 log,
                 found.configurations().values(),

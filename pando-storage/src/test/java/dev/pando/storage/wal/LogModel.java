@@ -16,7 +16,6 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.wal.format.LogEnd;
-import dev.pando.storage.wal.format.SegmentScanner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -66,7 +65,7 @@ public final class LogModel {
         LogEnd endAt(long index) {
             return index == start.index()
                     ? new LogEnd(index, start.term(), start.timeMs())
-                    : SegmentScanner.endOf(entries.get((int) (index - start.index()) - 1));
+                    : LogEnd.of(entries.get((int) (index - start.index()) - 1));
         }
 
         boolean has(SnapshotPoint point) {
@@ -104,7 +103,8 @@ public final class LogModel {
     }
 
     /** What a snapshot of this member's own would stand for; null if there is nothing new that is committed. */
-    @Nullable SnapshotPoint nextOwn() {
+    @Nullable
+    SnapshotPoint nextOwn() {
         long lowest = Math.max(snapshot.index(), current.start().index());
         if (commitIndex <= lowest) {
             return null;

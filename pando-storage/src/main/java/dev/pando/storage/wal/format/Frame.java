@@ -5,7 +5,9 @@ import dev.pando.core.entry.InvalidEntryException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.UnknownEntryException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A frame read from a segment, with its header verified. Valid until its cursor advances; the entries that it returns
@@ -50,6 +52,23 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
             used += entry.length();
         }
         return entries.build();
+    }
+
+    /** Like {@link #entries(long, long)}, but reports and omits the entries that cannot be read. */
+    public List<LogEntry> intactEntries(long from, long to, Consumer<BadFrameException> onUnreadable) {
+        try {
+            return entries(from, to);
+        } catch (BadFrameException first) {
+            List<LogEntry> intact = new ArrayList<>();
+            for (long index = from; index <= to; index++) {
+                try {
+                    intact.addAll(entries(index, index));
+                } catch (BadFrameException e) {
+                    onUnreadable.accept(e);
+                }
+            }
+            return intact;
+        }
     }
 
     /** Returns the position after records {@code first} to {@code end - 1}, given the position of the first. */

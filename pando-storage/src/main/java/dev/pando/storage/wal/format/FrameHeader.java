@@ -89,6 +89,15 @@ public record FrameHeader(
         return BYTES + count * DIRECTORY_ENTRY_BYTES;
     }
 
+    /** Returns the size of a frame that holds these entries, without alignment padding. */
+    public static int lengthOf(List<LogEntry> entries) {
+        int length = headLength(entries.size());
+        for (LogEntry entry : entries) {
+            length += entry.length();
+        }
+        return length;
+    }
+
     public static long align(long length) {
         return (length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }

@@ -38,7 +38,8 @@ public final class IndexFile {
     private IndexFile() {}
 
     public static void write(Disk disk, SealedSegment segment, SegmentIndex index) throws IOException {
-        Path unfinished = SegmentNames.unfinished(directoryOf(segment), "index-%016x".formatted(segment.sequence()));
+        Path unfinished = SegmentNames.unfinished(
+                Objects.requireNonNull(segment.path().getParent()), "index-%016x".formatted(segment.sequence()));
         disk.delete(unfinished);
         try (Disk.File file = disk.create(unfinished)) {
             file.write(encode(segment, index), 0);
@@ -161,7 +162,7 @@ public final class IndexFile {
             index.addPoint(in.getLong(), in.getLong());
         }
         for (int i = in.getInt(RUNS_AT); i > 0; i--) {
-            index.addRun(in.getLong(), in.getLong());
+            index.runs().append(in.getLong(), in.getLong());
         }
         for (int i = in.getInt(CONFIGURATIONS_AT); i > 0; i--) {
             index.addConfiguration(in.getLong(), in.getLong());
@@ -174,10 +175,5 @@ public final class IndexFile {
 
     private static int crc(ByteBuffer whole) {
         return Checksum.ofBlock(whole, CRC_AT, whole.capacity());
-    }
-
-    private static Path directoryOf(SealedSegment segment) {
-        Path parent = segment.path().getParent();
-        return parent == null ? Path.of("") : parent;
     }
 }

@@ -1,5 +1,8 @@
 package dev.pando.storage.wal.format;
 
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.entry.LogEntry;
+
 /**
  * The end of a log at some moment.
  *
@@ -9,4 +12,12 @@ package dev.pando.storage.wal.format;
  */
 public record LogEnd(long index, long term, long timeMs) {
     public static final LogEnd EMPTY = new LogEnd(0, 0, 0);
+
+    public static LogEnd of(LogEntry last) {
+        return new LogEnd(last.index(), last.term(), last.timeMs());
+    }
+
+    public static LogEnd of(SnapshotPoint point) {
+        return new LogEnd(point.index(), point.term(), point.timeMs());
+    }
 }

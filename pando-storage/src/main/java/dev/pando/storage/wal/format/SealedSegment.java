@@ -1,5 +1,8 @@
 package dev.pando.storage.wal.format;
 
+import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.Disk;
+import java.io.IOException;
 import java.nio.file.Path;
 
 /**
@@ -37,5 +40,21 @@ public record SealedSegment(Path path, SegmentHeader header, long firstFrame, lo
     /** Returns this segment as the next segment's header refers to it. */
     public SegmentHeader.Predecessor asPredecessor() {
         return new SegmentHeader.Predecessor(sequence(), end, lastCrc);
+    }
+
+    /** Reads and verifies the header on disk; see {@link SegmentHeader#read}. */
+    public SegmentHeader.Found readHeader(Disk.File file) throws IOException {
+        return SegmentHeader.read(file, path, key().group(), sequence());
+    }
+
+    /** Checks the checksum at which a scan of the whole segment ended. */
+    public void checkLastCrc(int scanned) throws CorruptLogException {
+        if (scanned != lastCrc) {
+            throw new CorruptLogException(
+                    path,
+                    end,
+                    0,
+                    "the segment's last frame does not match the checksum recorded in the next segment's header.");
+        }
     }
 }

@@ -111,6 +111,11 @@ public final class SegmentFile implements Disk.File {
         }
     }
 
+    /** Rounds up to a multiple of the block size. */
+    public static long wholeBlocks(long bytes) {
+        return (bytes + Disk.BLOCK_BYTES - 1) & -Disk.BLOCK_BYTES;
+    }
+
     private static long endOfBlock(long at) {
         return (at / Disk.BLOCK_BYTES + 1) * Disk.BLOCK_BYTES;
     }
@@ -172,7 +177,7 @@ public final class SegmentFile implements Disk.File {
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
         if (position > file.size()) {
-            fillUpTo(position);
+            writeZeros(file, file.size(), position);
         }
         long first = position / Disk.BLOCK_BYTES * Disk.BLOCK_BYTES;
         long end = position + source.remaining();
@@ -228,13 +233,13 @@ public final class SegmentFile implements Disk.File {
     /** Durably extends a truncated file to its original size. */
     public void lengthen() throws IOException {
         if (isTruncated()) {
-            fillUpTo(bytes);
+            writeZeros(file, file.size(), bytes);
             file.sync();
         }
     }
 
-    private void fillUpTo(long end) throws IOException {
-        for (long at = file.size(); at < end; at += PIECE_BYTES) {
+    public static void writeZeros(Disk.File file, long from, long end) throws IOException {
+        for (long at = from; at < end; at += PIECE_BYTES) {
             file.write(ByteBuffer.allocate((int) Math.min(PIECE_BYTES, end - at)), at);
         }
     }

@@ -87,7 +87,7 @@ public record SegmentHeader(
                 key,
                 sequence,
                 segmentBytes,
-                new LogEnd(point.index(), point.term(), point.timeMs()),
+                LogEnd.of(point),
                 Predecessor.NONE,
                 point.index(),
                 configurationOf(point, key.group()));

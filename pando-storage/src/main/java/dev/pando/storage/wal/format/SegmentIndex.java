@@ -89,10 +89,6 @@ public final class SegmentIndex {
         pointDue = false;
     }
 
-    void addRun(long firstIndex, long term) {
-        runs.append(firstIndex, term);
-    }
-
     void addConfiguration(long index, long offset) {
         configurations.add(new Place(index, offset));
     }

@@ -150,23 +150,14 @@ public final class SegmentScanner {
 
     /** Returns the frame's entries, except those written by a newer version, and remembers the first of those. */
     private List<LogEntry> knownEntries(Frame frame) throws BadFrameException {
-        try {
-            return frame.entries();
-        } catch (BadFrameException e) {
+        List<BadFrameException> unreadable = new ArrayList<>();
+        List<LogEntry> known =
+                frame.intactEntries(frame.header().firstIndex(), frame.header().lastIndexAfter(), unreadable::add);
+        for (BadFrameException e : unreadable) {
             if (!e.isNewer()) {
                 throw e;
             }
             newer = newer == null ? e : newer;
-        }
-        List<LogEntry> known = new ArrayList<>();
-        for (long index = frame.header().firstIndex(); index <= frame.header().lastIndexAfter(); index++) {
-            try {
-                known.addAll(frame.entries(index, index));
-            } catch (BadFrameException e) {
-                if (!e.isNewer()) {
-                    throw e;
-                }
-            }
         }
         return known;
     }
@@ -174,7 +165,7 @@ public final class SegmentScanner {
     private static LogEnd endAfter(FrameHeader header, List<LogEntry> known) {
         LogEntry last = known.isEmpty() ? null : known.get(known.size() - 1);
         if (last != null && last.index() == header.lastIndexAfter()) {
-            return endOf(last);
+            return LogEnd.of(last);
         }
         return header.count() == 0
                 ? header.before()
@@ -213,9 +204,5 @@ public final class SegmentScanner {
             }
         }
         return indexes.isEmpty() ? List.of() : indexes;
-    }
-
-    public static LogEnd endOf(LogEntry entry) {
-        return new LogEnd(entry.index(), entry.term(), entry.timeMs());
     }
 }

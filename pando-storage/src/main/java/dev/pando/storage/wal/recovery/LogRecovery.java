@@ -40,16 +40,14 @@ public final class LogRecovery {
 
     private final LogDirectory directory;
     private final FileSnapshotStore snapshots;
-    private final BiConsumer<SealedSegment, SegmentIndex> onRebuilt;
 
     private final TermIndex terms = new TermIndex();
     private final NavigableMap<Long, LogEntry> configurations = new TreeMap<>();
 
-    private LogRecovery(
-            LogDirectory directory, FileSnapshotStore snapshots, BiConsumer<SealedSegment, SegmentIndex> onRebuilt) {
+    /** @param snapshots may cover entries that are missing from the start of the log */
+    public LogRecovery(LogDirectory directory, FileSnapshotStore snapshots) {
         this.directory = directory;
         this.snapshots = snapshots;
-        this.onRebuilt = onRebuilt;
     }
 
     /**
@@ -84,36 +82,6 @@ public final class LogRecovery {
         }
     }
 
-    /**
-     * Reads a log.
-     *
-     * @param sequences the segments' sequence numbers, ascending; at least one
-     * @param durable how far the log is known to have been durable
-     * @param snapshots may cover entries that are missing from the start of the log
-     * @param onRebuilt called with each segment index that had to be rebuilt
-     * @throws CorruptLogException if durable data is corrupt or missing
-     */
-    public static Found read(
-            LogDirectory directory,
-            List<Long> sequences,
-            LogPosition durable,
-            FileSnapshotStore snapshots,
-            BiConsumer<SealedSegment, SegmentIndex> onRebuilt)
-            throws IOException {
-        return new LogRecovery(directory, snapshots, onRebuilt).run(sequences, durable);
-    }
-
-    /**
-     * Returns the sealed segments of a log under repair, from headers that may not all be on disk.
-     *
-     * @param headers the headers of all segments, oldest first
-     * @throws CorruptLogException if the headers are inconsistent
-     */
-    public static List<SealedSegment> sealedSegments(
-            LogDirectory directory, List<SegmentHeader.Found> headers, FileSnapshotStore snapshots) throws IOException {
-        return new LogRecovery(directory, snapshots, (segment, index) -> {}).seal(headers);
-    }
-
     /** Returns the exception for a log that is committed up to a snapshot's last entry, but does not contain it. */
     public static CorruptLogException conflictsWithSnapshot(Path newest, long commitIndex, SnapshotPoint point) {
         return new CorruptLogException(
@@ -124,7 +92,16 @@ public final class LogRecovery {
                         + " conflicts with the snapshot, where that entry has term " + point.term() + ".");
     }
 
-    private Found run(List<Long> sequences, LogPosition durable) throws IOException {
+    /**
+     * Reads the log. Call at most once.
+     *
+     * @param sequences the segments' sequence numbers, ascending; at least one
+     * @param durable how far the log is known to have been durable
+     * @param onRebuilt called with each segment index that had to be rebuilt
+     * @throws CorruptLogException if durable data is corrupt or missing
+     */
+    public Found read(List<Long> sequences, LogPosition durable, BiConsumer<SealedSegment, SegmentIndex> onRebuilt)
+            throws IOException {
         if (sequences.get(sequences.size() - 1) < durable.sequence()) {
             throw CorruptLogException.missing(
                     directory.segment(durable.sequence()),
@@ -144,7 +121,7 @@ public final class LogRecovery {
             configurations.putIfAbsent(covered.index(), covered);
         }
         for (SealedSegment segment : sealed) {
-            loadSealed(segment);
+            loadSealed(segment, onRebuilt);
         }
         SegmentHeader.Found newest = headers.get(headers.size() - 1);
         Path path = directory.segment(newest.header().sequence());
@@ -229,8 +206,8 @@ public final class LogRecovery {
         return next != null && snapshots.covers(next.header().before().index());
     }
 
-    /** Checks that the headers form a log, and returns all segments but the newest. */
-    private List<SealedSegment> seal(List<SegmentHeader.Found> headers) throws IOException {
+    /** Checks that headers, oldest first, form a log, and returns all its segments but the newest. */
+    public List<SealedSegment> seal(List<SegmentHeader.Found> headers) throws IOException {
         checkBeginning(headers.get(0).header());
         List<SealedSegment> sealed = new ArrayList<>();
         for (int i = 0; i + 1 < headers.size(); i++) {
@@ -255,7 +232,8 @@ public final class LogRecovery {
         return sealed;
     }
 
-    private void loadSealed(SealedSegment segment) throws IOException {
+    private void loadSealed(SealedSegment segment, BiConsumer<SealedSegment, SegmentIndex> onRebuilt)
+            throws IOException {
         checkContinues(segment.header(), segment.path());
         SegmentIndex index = IndexFile.read(directory.disk(), segment);
         try (Disk.File file = SegmentFile.open(directory.disk(), segment.path())) {

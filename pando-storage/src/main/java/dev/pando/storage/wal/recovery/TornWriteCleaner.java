@@ -6,14 +6,13 @@ import dev.pando.storage.Notices;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.FrameCursor;
+import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentKey;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /** Makes the end of a recovered log safe to append to. Can be run again after a crash at any point. */
 public final class TornWriteCleaner {
-    private static final int PIECE_BYTES = 1 << 20;
 
     private TornWriteCleaner() {}
 
@@ -37,7 +36,7 @@ public final class TornWriteCleaner {
             return;
         }
         rewrite(file, path, new FrameCursor(file, key, from, tail.end()), tail.end());
-        clear(file, tail.end(), tail.nonZeroEnd());
+        SegmentFile.writeZeros(file, tail.end(), tail.nonZeroEnd());
         file.sync();
     }
 
@@ -52,12 +51,6 @@ public final class TornWriteCleaner {
         } catch (BadFrameException e) {
             throw new CorruptLogException(
                     path, e.offset(), e.index(), e.what() + " The same data was valid when it was read earlier.");
-        }
-    }
-
-    private static void clear(Disk.File file, long from, long to) throws IOException {
-        for (long at = from; at < to; at += PIECE_BYTES) {
-            file.write(ByteBuffer.allocate((int) Math.min(PIECE_BYTES, to - at)), at);
         }
     }
 }

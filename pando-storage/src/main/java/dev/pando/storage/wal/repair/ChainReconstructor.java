@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines which segments make up a log when some have a corrupt header, or are truncated or missing. The data that
- * they lack is then treated like any other corruption. Changes nothing on disk.
+ * they lack is then treated like any other corruption. Changes nothing on disk. Not thread-safe.
  *
  * <ul>
  *   <li>A corrupt header is reconstructed from the segment's frames and the previous segment.
@@ -51,8 +51,8 @@ final class ChainReconstructor {
     /** What is known about each segment, by sequence number. */
     private final NavigableMap<Long, SalvagedSegment> segments = new TreeMap<>();
 
-    private ChainReconstructor(
-            LogDirectory directory, @Nullable LogPosition recordedDurable, FileSnapshotStore snapshots) {
+    /** @param recordedDurable how far the log was durable according to the vote file; null if that file is lost */
+    ChainReconstructor(LogDirectory directory, @Nullable LogPosition recordedDurable, FileSnapshotStore snapshots) {
         this.directory = directory;
         this.disk = directory.disk();
         this.group = directory.group();
@@ -69,17 +69,11 @@ final class ChainReconstructor {
     record Found(List<SalvagedSegment> segments, LogPosition durable) {}
 
     /**
-     * Finds the log's segments.
+     * Finds the log's segments. Call at most once.
      *
-     * @param recordedDurable how far the log was durable according to the vote file; null if that file is lost
      * @throws dev.pando.storage.StorageException if a file belongs to another group or segment, or has a newer format
      */
-    static Found find(LogDirectory directory, @Nullable LogPosition recordedDurable, FileSnapshotStore snapshots)
-            throws IOException {
-        return new ChainReconstructor(directory, recordedDurable, snapshots).run();
-    }
-
-    private Found run() throws IOException {
+    Found find() throws IOException {
         List<Long> present = directory.sequences();
         long latest = present.isEmpty() ? 1 : Collections.max(present);
         long newest = Math.max(latest, recordedDurable == null ? sealedUpTo(latest) + 1 : recordedDurable.sequence());
@@ -249,7 +243,7 @@ final class ChainReconstructor {
                 || segments.values().stream()
                         .anyMatch(other ->
                                 other.isHeaderIntact() && other.header().segmentBytes() == size);
-        return isUsual ? size : SalvagedSegment.inBlocks(size + 1);
+        return isUsual ? size : SegmentFile.wholeBlocks(size + 1);
     }
 
     /**
@@ -293,7 +287,7 @@ final class ChainReconstructor {
     /** @param last an index that the segment is known to have reached */
     private SalvagedSegment lost(long sequence, @Nullable Candidate candidate, long last, long endOffset) {
         SnapshotPoint point = snapshots.point();
-        LogEnd before = new LogEnd(point.index(), point.term(), point.timeMs());
+        LogEnd before = LogEnd.of(point);
         SegmentHeader.Predecessor predecessor = SegmentHeader.Predecessor.NONE;
         if (candidate != null) {
             before = candidate.endBelow(last);
@@ -304,7 +298,7 @@ final class ChainReconstructor {
         SegmentHeader header = new SegmentHeader(
                 new SegmentKey(group, 0),
                 sequence,
-                SalvagedSegment.inBlocks(Math.max(directory.options().segmentBytes(), endOffset)),
+                SegmentFile.wholeBlocks(Math.max(directory.options().segmentBytes(), endOffset)),
                 before,
                 predecessor,
                 Math.min(before.index(), point.index()),

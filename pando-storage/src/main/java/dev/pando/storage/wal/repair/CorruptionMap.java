@@ -99,7 +99,7 @@ final class CorruptionMap {
      */
     static CorruptionMap scan(LogDirectory directory, @Nullable LogPosition durable) throws IOException {
         try (FileSnapshotStore snapshots = directory.findSnapshots()) {
-            ChainReconstructor.Found chain = ChainReconstructor.find(directory, durable, snapshots);
+            ChainReconstructor.Found chain = new ChainReconstructor(directory, durable, snapshots).find();
             CorruptionMap log = new CorruptionMap(directory, snapshots.point(), chain.durable());
             log.scanAll(chain.segments(), snapshots);
             ProtocolLevelCheck.check(
@@ -114,7 +114,7 @@ final class CorruptionMap {
     private void scanAll(List<SalvagedSegment> chain, FileSnapshotStore snapshots) throws IOException {
         List<SegmentHeader.Found> headers =
                 chain.stream().map(SalvagedSegment::found).toList();
-        List<SealedSegment> sealed = LogRecovery.sealedSegments(directory, headers, snapshots);
+        List<SealedSegment> sealed = new LogRecovery(directory, snapshots).seal(headers);
         for (int i = 0; i < chain.size(); i++) {
             boolean isNewest = i + 1 == chain.size();
             SegmentHeader header = chain.get(i).header();
@@ -264,9 +264,7 @@ final class CorruptionMap {
      */
     LogEnd base() {
         LogEnd before = segments.get(0).header().before();
-        return snapshot.index() > before.index()
-                ? new LogEnd(snapshot.index(), snapshot.term(), snapshot.timeMs())
-                : before;
+        return snapshot.index() > before.index() ? LogEnd.of(snapshot) : before;
     }
 
     /** Returns the position of the segment that holds or would hold an entry; 0 for entries before the first segment. */

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Scans a whole segment, skipping over corrupt ranges and recording which entries each one lacks. Changes nothing on
- * disk.
+ * disk. Runs on the caller's thread.
  */
-public final class CorruptionScanner {
+final class CorruptionScanner {
 
     private final Disk.File file;
     private final SegmentHeader header;
@@ -53,8 +53,7 @@ public final class CorruptionScanner {
      * @param commitIndex the highest commit index recorded in the header or a valid frame
      * @param lastCrc the checksum that a following frame or segment chains to
      */
-    public record Result(
-            SegmentIndex index, List<CorruptRange> ranges, long voteVersion, long commitIndex, int lastCrc) {}
+    record Result(SegmentIndex index, List<CorruptRange> ranges, long voteVersion, long commitIndex, int lastCrc) {}
 
     /**
      * Scans a sealed segment.
@@ -69,13 +68,7 @@ public final class CorruptionScanner {
             scanner.skipCorruption(segment.lastCrc(), next.before());
         }
         scanner.extendOverTruncatedEntries(segment.lastCrc(), next.before());
-        if (scanner.scan.lastCrc() != segment.lastCrc()) {
-            throw new CorruptLogException(
-                    segment.path(),
-                    segment.end(),
-                    0,
-                    "the segment's last frame does not match the checksum recorded in the next" + " segment's header.");
-        }
+        segment.checkLastCrc(scanner.scan.lastCrc());
         return scanner.result();
     }
 
@@ -106,8 +99,9 @@ public final class CorruptionScanner {
         }
         scanner.extendOverTruncatedEntries(
                 scanner.scan.lastCrc(), scanner.scan.index().end());
-        if (endsInCorruption) {
-            scanner.endsInCorruption(durableUpTo);
+        if (endsInCorruption) { // how far this member had acknowledged entries is then unknown
+            long end = Math.max(scanner.position(), durableUpTo);
+            scanner.ranges.add(scanner.lostUpTo(end, 0, new LogEnd(LogRepair.UNKNOWN, 0, 0)));
         }
         return scanner.result();
     }
@@ -134,18 +128,6 @@ public final class CorruptionScanner {
         return skipCorruptRecords() || skipCorruptFrames() || skipCorruptLastFrame(durableUpTo, nonZeroEnd);
     }
 
-    /** Records a corrupt end of the log. How far this member had acknowledged entries is then unknown. */
-    private void endsInCorruption(long durableUpTo) {
-        ranges.add(new CorruptRange.LostFrames(
-                position(),
-                Math.max(position(), durableUpTo),
-                scan.lastCrc(),
-                0,
-                scan.index().end(),
-                scan.index().runs().toList(),
-                new LogEnd(LogRepair.UNKNOWN, 0, 0)));
-    }
-
     /** Skips corruption in a sealed segment, up to the next valid frame or to the end that the next segment records. */
     private void skipCorruption(int lastCrc, LogEnd after) throws IOException {
         if (!skipCorruptRecords() && !skipCorruptFrames()) {
@@ -161,14 +143,8 @@ public final class CorruptionScanner {
         }
         int known = ranges.size();
         FrameHeader head = frame.header();
-        CorruptRange.LostFrames whole = new CorruptRange.LostFrames(
-                frame.offset(),
-                frame.end(),
-                scan.lastCrc(),
-                frame.crc(),
-                scan.index().end(),
-                scan.index().runs().toList(),
-                new LogEnd(head.lastIndexAfter(), head.term(), 0));
+        CorruptRange.LostFrames whole =
+                lostUpTo(frame.end(), frame.crc(), new LogEnd(head.lastIndexAfter(), head.term(), 0));
         List<LogEntry> readable = new ArrayList<>();
         long at = frame.offset() + head.headLength();
         for (int i = 0; i < head.count(); i++) {
@@ -228,12 +204,12 @@ public final class CorruptionScanner {
         file.read(ByteBuffer.wrap(bytes), position());
         List<LogEntry> entries = FrameReconstructor.entries(
                 bytes, header.key().group(), scan.index().end().index() + 1);
-        long frameEnd = position() + (entries.isEmpty() ? 0 : FrameReconstructor.length(entries));
+        long frameEnd = position() + (entries.isEmpty() ? 0 : FrameHeader.align(FrameHeader.lengthOf(entries)));
         if (frameEnd < durableUpTo || entries.isEmpty()) {
             return false;
         }
         LogEntry last = entries.get(entries.size() - 1);
-        skip(frameEnd, scan.lastCrc() ^ last.crc(), SegmentScanner.endOf(last)); // nothing chains to it yet
+        skip(frameEnd, scan.lastCrc() ^ last.crc(), LogEnd.of(last)); // nothing chains to it yet
         return true;
     }
 
@@ -295,15 +271,21 @@ public final class CorruptionScanner {
     }
 
     private void skip(long endOffset, int nextCrc, LogEnd after) {
-        CorruptRange.LostFrames range = new CorruptRange.LostFrames(
+        CorruptRange.LostFrames range = lostUpTo(endOffset, nextCrc, after);
+        ranges.add(range);
+        scan.skip(RepairFrameEncoder.standIn(range, header.firstIndex()), nextCrc, after, List.of());
+    }
+
+    /** Describes the frames from the current position onwards as lost. */
+    private CorruptRange.LostFrames lostUpTo(long endOffset, int nextCrc, LogEnd after) {
+        SegmentIndex index = scan.index();
+        return new CorruptRange.LostFrames(
                 position(),
                 endOffset,
                 scan.lastCrc(),
                 nextCrc,
-                scan.index().end(),
-                scan.index().runs().toList(),
+                index.end(),
+                index.runs().toList(),
                 after);
-        ranges.add(range);
-        scan.skip(RepairFrameEncoder.standIn(range, header.firstIndex()), nextCrc, after, List.of());
     }
 }

@@ -25,8 +25,9 @@ final class FrameReconstructor {
         byte[] bytes = new byte[range.length()];
         file.read(ByteBuffer.wrap(bytes), range.offset());
         List<LogEntry> entries = entries(bytes, group, range.before().index() + 1, (int) count);
-        boolean isAll =
-                !entries.isEmpty() && entries.get(0).term() == range.after().term() && length(entries) == bytes.length;
+        boolean isAll = !entries.isEmpty()
+                && entries.get(0).term() == range.after().term()
+                && FrameHeader.align(FrameHeader.lengthOf(entries)) == bytes.length;
         return isAll ? entries : List.of();
     }
 
@@ -66,14 +67,5 @@ final class FrameReconstructor {
             }
         }
         return List.of();
-    }
-
-    /** Returns the aligned size of a frame that holds these entries. */
-    static int length(List<LogEntry> entries) {
-        int length = FrameHeader.headLength(entries.size());
-        for (LogEntry entry : entries) {
-            length += entry.length();
-        }
-        return (int) FrameHeader.align(length);
     }
 }

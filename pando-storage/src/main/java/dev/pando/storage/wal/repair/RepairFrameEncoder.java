@@ -5,7 +5,6 @@ import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.FrameType;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.SegmentKey;
-import dev.pando.storage.wal.format.SegmentScanner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +47,7 @@ final class RepairFrameEncoder {
             SegmentKey key, CorruptRange.LostFrames range, LogEnd before, List<LogEntry> entries) {
         RepairFrameEncoder frames = new RepairFrameEncoder(key, range, before);
         for (List<LogEntry> together : split(entries)) {
-            if (lengthOf(together) > frames.out.remaining()) {
+            if (FrameHeader.lengthOf(together) > frames.out.remaining()) {
                 return null;
             }
             frames.add(together);
@@ -86,7 +85,7 @@ final class RepairFrameEncoder {
     static int lengthOfAll(List<LogEntry> entries) {
         long length = 0;
         for (List<LogEntry> together : split(entries)) {
-            length += FrameHeader.align(lengthOf(together));
+            length += FrameHeader.align(FrameHeader.lengthOf(together));
         }
         return Math.toIntExact(length);
     }
@@ -110,20 +109,12 @@ final class RepairFrameEncoder {
 
     private static boolean fits(List<LogEntry> frame, LogEntry entry) {
         return entry.term() == frame.get(0).term()
-                && lengthOf(frame) + FrameHeader.DIRECTORY_ENTRY_BYTES + entry.length()
+                && FrameHeader.lengthOf(frame) + FrameHeader.DIRECTORY_ENTRY_BYTES + entry.length()
                         <= FrameHeader.MAX_REPAIR_FRAME_BYTES;
     }
 
-    private static int lengthOf(List<LogEntry> entries) {
-        int length = FrameHeader.headLength(entries.size());
-        for (LogEntry entry : entries) {
-            length += entry.length();
-        }
-        return length;
-    }
-
     private void add(List<LogEntry> entries) {
-        int length = lengthOf(entries);
+        int length = FrameHeader.lengthOf(entries);
         long left = out.remaining() - FrameHeader.align(length);
         put(left < FrameHeader.BYTES ? out.remaining() : length, entries); // no frame fits into less
     }
@@ -158,6 +149,6 @@ final class RepairFrameEncoder {
         entries.forEach(entry -> entry.writeTo(out));
         out.position(at + (int) header.alignedLength());
         previousCrc = range.nextCrc();
-        end = entries.isEmpty() ? end : SegmentScanner.endOf(entries.get(entries.size() - 1));
+        end = entries.isEmpty() ? end : LogEnd.of(entries.get(entries.size() - 1));
     }
 }

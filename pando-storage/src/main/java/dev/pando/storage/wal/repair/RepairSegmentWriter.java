@@ -1,7 +1,7 @@
 package dev.pando.storage.wal.repair;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.storage.Disk;
+import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.segment.LogDirectory;
 import dev.pando.storage.wal.write.BatchWriter;
@@ -35,7 +35,7 @@ record RepairSegmentWriter(SegmentHeader header, List<LogEntry> entries) {
         if (length < 0) {
             return false;
         }
-        long bytes = Math.max(header.segmentBytes(), (end + Disk.BLOCK_BYTES - 1) & -Disk.BLOCK_BYTES);
+        long bytes = Math.max(header.segmentBytes(), SegmentFile.wholeBlocks(end));
         SegmentPreallocator.Spare spare = BatchWriter.takeSpare(directory, bytes);
         ByteBuffer start = header.withBytes(spare.bytes()).encode();
         int crc = SegmentHeader.crcIn(start);

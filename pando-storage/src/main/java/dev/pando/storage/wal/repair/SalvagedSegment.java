@@ -26,11 +26,6 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
         LOST
     }
 
-    /** Rounds a size up to whole blocks. */
-    static long inBlocks(long bytes) {
-        return (bytes + Disk.BLOCK_BYTES - 1) & -Disk.BLOCK_BYTES;
-    }
-
     SegmentHeader header() {
         return found.header();
     }
@@ -48,7 +43,7 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
 
     /** Returns this segment, enlarged if necessary to the end offset that its successor records. */
     SalvagedSegment reaching(long end) {
-        return end <= header().segmentBytes() ? this : withHeader(header().withBytes(inBlocks(end)));
+        return end <= header().segmentBytes() ? this : withHeader(header().withBytes(SegmentFile.wholeBlocks(end)));
     }
 
     /** Returns a copy with another header. Keeps the checksum, because frames may chain to it. */

@@ -7,7 +7,6 @@ import dev.pando.storage.LiveRepair;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentFile;
-import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.TermIndex;
 import dev.pando.storage.wal.segment.LogReader;
@@ -118,10 +117,8 @@ public final class SealedSegmentRepair implements LiveRepair {
     }
 
     private CorruptionScanner.Result scan(SegmentFile file, SegmentChain.Sealed sealed) throws IOException {
-        SealedSegment segment = sealed.segment();
-        SegmentHeader.Found header =
-                SegmentHeader.read(file, path, segment.key().group(), segment.sequence());
-        return CorruptionScanner.ofSealed(file, segment, header, sealed.next());
+        return CorruptionScanner.ofSealed(
+                file, sealed.segment(), sealed.segment().readHeader(file), sealed.next());
     }
 
     /** Rewrites a range from the page cache, which may still hold good data after the disk's copy was corrupted. */

@@ -7,7 +7,6 @@ import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.SegmentNames;
-import dev.pando.storage.wal.format.SegmentScanner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -68,7 +67,7 @@ record SegmentPatcher(Disk disk, Path path, SegmentKey key, Opener toRead, Opene
             }
         }
         LogEntry entry = reader.read(index);
-        return entry == null ? null : SegmentScanner.endOf(entry);
+        return entry == null ? null : LogEnd.of(entry);
     }
 
     /** Returns the entries of a range that is a single frame with only its header corrupt; otherwise an empty list. */

@@ -8,7 +8,6 @@ import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.IndexFile;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentFile;
-import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentScanner;
 import java.io.IOException;
@@ -132,9 +131,7 @@ public final class SealedSegmentCache implements AutoCloseable {
      * @throws CorruptLogException if any part of the segment is corrupt
      */
     public static SegmentIndex rebuild(Disk.File file, SealedSegment segment) throws IOException {
-        SegmentHeader.Found found =
-                SegmentHeader.read(file, segment.path(), segment.key().group(), segment.sequence());
-        SegmentScanner scan = new SegmentScanner(file, found, segment.end());
+        SegmentScanner scan = new SegmentScanner(file, segment.readHeader(file), segment.end());
         BadFrameException problem = scan.run();
         if (problem != null) {
             throw new CorruptLogException(
@@ -143,13 +140,7 @@ public final class SealedSegmentCache implements AutoCloseable {
                     problem.index() > 0 ? problem.index() : scan.index().end().index() + 1,
                     "in a sealed segment, " + problem.what());
         }
-        if (scan.lastCrc() != segment.lastCrc()) {
-            throw new CorruptLogException(
-                    segment.path(),
-                    segment.end(),
-                    0,
-                    "the segment's last frame does not match the checksum recorded in the next" + " segment's header.");
-        }
+        segment.checkLastCrc(scan.lastCrc());
         return scan.index();
     }
 

@@ -107,7 +107,7 @@ public final class SegmentChain {
 
     /** Locates an entry; returns null if the log does not hold it. */
     synchronized @Nullable Location locate(long index) throws IOException {
-        if (index < firstIndex() || index > active.index().end().index()) {
+        if (index <= base().index() || index > active.index().end().index()) {
             return null;
         }
         if (index < active.header().firstIndex()) {
@@ -130,10 +130,6 @@ public final class SegmentChain {
             }
         }
         return sealed.get(low);
-    }
-
-    private long firstIndex() {
-        return base().index() + 1;
     }
 
     /** Returns the sealed segment stored in a file; null if there is none or it was removed. */

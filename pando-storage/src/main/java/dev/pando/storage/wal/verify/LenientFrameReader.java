@@ -14,13 +14,7 @@ import java.io.IOException;
  */
 final class LenientFrameReader {
 
-    private final FrameCursor cursor;
-    private final long limit;
-
-    private LenientFrameReader(FrameCursor cursor, long limit) {
-        this.cursor = cursor;
-        this.limit = limit;
-    }
+    private LenientFrameReader() {}
 
     /** Receives the frames and gaps in file order. */
     interface Visitor {
@@ -38,18 +32,13 @@ final class LenientFrameReader {
      * @param limit the file offset at which reading stops
      */
     static void run(Disk.File file, SegmentKey key, long from, long limit, Visitor visitor) throws IOException {
-        if (from < limit) {
-            new LenientFrameReader(new FrameCursor(file, key, from, limit), limit).run(visitor);
-        }
-    }
-
-    private void run(Visitor visitor) throws IOException {
+        FrameCursor cursor = new FrameCursor(file, key, from, limit);
         while (cursor.position() < limit) {
             Frame frame;
             try {
                 frame = cursor.next();
             } catch (BadFrameException e) {
-                skip(e, visitor);
+                skip(cursor, limit, e, visitor);
                 continue;
             }
             visitor.frame(frame);
@@ -57,7 +46,8 @@ final class LenientFrameReader {
     }
 
     /** Advances to the next valid frame, or to the end if there is none. */
-    private void skip(BadFrameException why, Visitor visitor) throws IOException {
+    private static void skip(FrameCursor cursor, long limit, BadFrameException why, Visitor visitor)
+            throws IOException {
         long from = cursor.position();
         long end = from;
         long at = from;

@@ -8,7 +8,6 @@ import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentFile;
-import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentScanner;
 import dev.pando.storage.wal.segment.SegmentChain;
 import java.io.IOException;
@@ -113,9 +112,7 @@ public final class LogScrubber implements Scrub {
             this.segment = segment;
             this.file = SegmentFile.toCheck(disk, segment.path());
             try {
-                SegmentHeader.Found found =
-                        SegmentHeader.read(file, segment.path(), segment.key().group(), segment.sequence());
-                this.scan = new SegmentScanner(file, found, segment.end(), PIECE_BYTES);
+                this.scan = new SegmentScanner(file, segment.readHeader(file), segment.end(), PIECE_BYTES);
             } catch (IOException | RuntimeException e) {
                 file.close();
                 throw e;

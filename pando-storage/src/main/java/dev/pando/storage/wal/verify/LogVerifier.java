@@ -1,5 +1,6 @@
 package dev.pando.storage.wal.verify;
 
+import dev.pando.core.HardState;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
 import dev.pando.storage.Finding;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies every byte of a stopped member's log and vote file. Unlike start-up recovery, it reads every segment in
- * full, continues past corruption, and changes nothing.
+ * full, continues past corruption, and changes nothing. Not thread-safe.
  */
 public final class LogVerifier {
     private final Disk disk;
@@ -75,10 +76,9 @@ public final class LogVerifier {
             try {
                 VoteFile.Copies copies = VoteFile.copies(file, path, group, Notices.LOGGED);
                 durable = copies.newest().log();
-                String holds = "term " + copies.newest().state().term()
-                        + (copies.newest().state().vote() == null
-                                ? ", no vote"
-                                : ", vote for " + copies.newest().state().vote());
+                HardState state = copies.newest().state();
+                String holds =
+                        "term " + state.term() + (state.vote() == null ? ", no vote" : ", vote for " + state.vote());
                 List<Finding> findings = copies.damaged() == 0
                         ? List.of()
                         : List.of(Finding.note(
@@ -129,10 +129,11 @@ public final class LogVerifier {
 
     /** Returns a segment's predecessor; if its header is corrupt, the previous segment by sequence number. */
     private @Nullable SegmentVerifier before(SegmentVerifier segment) {
+        var lower = segments.lowerEntry(segment.sequence());
+        SegmentVerifier previous = lower == null ? null : lower.getValue();
         SegmentHeader header = segment.header();
         if (header == null) {
-            var lower = segments.lowerEntry(segment.sequence());
-            return lower == null ? null : lower.getValue();
+            return previous;
         }
         long sequence = header.predecessor().sequence();
         SegmentVerifier found = sequence >= segment.sequence() ? null : segments.get(sequence);
@@ -145,8 +146,7 @@ public final class LogVerifier {
                     0,
                     "the file is missing, although %s names it as its predecessor."
                             .formatted(fileName(segment.path()))));
-            var lower = segments.lowerEntry(segment.sequence());
-            return lower == null ? null : lower.getValue();
+            return previous;
         }
         return found;
     }
@@ -163,7 +163,7 @@ public final class LogVerifier {
                     segment.path(),
                     Math.min(known.end(), segment.end()),
                     Math.min(segment.lastIndex() + 1, header.before().index()),
-                    ("the segment ends at offset %d with entry %d, but it ended at offset %d when %s" + " was created.")
+                    "the segment ends at offset %d with entry %d, but it ended at offset %d when %s was created."
                             .formatted(segment.end(), segment.lastIndex(), known.end(), fileName(next.path()))));
         }
     }
@@ -233,7 +233,7 @@ public final class LogVerifier {
                             IndexFile.isOfUnknownFormat(disk, sealed)
                                     ? "the index file has a format that this version does not support;"
                                             + " it is rebuilt when needed."
-                                    : "the index file does not match its segment; it is rebuilt when" + " needed."));
+                                    : "the index file does not match its segment; it is rebuilt when needed."));
             files.add(new SurveyedFile(path, file.size(), "an index of " + fileName(segment.path()), findings));
         }
     }

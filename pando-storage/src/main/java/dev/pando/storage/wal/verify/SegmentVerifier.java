@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies one segment, however corrupt it is. If the header is corrupt, it tries the salt stored there and then the
- * salt in the index file; a frame that verifies confirms the salt.
+ * salt in the index file; a frame that verifies confirms the salt. Not thread-safe.
  */
 public final class SegmentVerifier {
     private static final int MAX_FINDINGS = 100;
@@ -156,7 +156,7 @@ public final class SegmentVerifier {
                 lastTerm = head.termBefore();
             } else {
                 lastTerm = head.term();
-                intactEntries(frame, head.firstIndex(), head.lastIndexAfter(), bad -> reportUnreadable(frame, bad));
+                frame.intactEntries(head.firstIndex(), head.lastIndexAfter(), bad -> reportUnreadable(frame, bad));
             }
             isLost = false;
             lastIndex = head.lastIndexAfter();
@@ -177,23 +177,6 @@ public final class SegmentVerifier {
             problem(frame.offset(), entry.offset(), entry.index(), entry.what());
         } else if (newer == null) {
             newer = finding(entry);
-        }
-    }
-
-    /** Returns a frame's intact entries in an inclusive index range, and reports the corrupt ones. */
-    private static List<LogEntry> intactEntries(Frame frame, long from, long to, Consumer<BadFrameException> damaged) {
-        try {
-            return frame.entries(from, to);
-        } catch (BadFrameException first) {
-            List<LogEntry> sound = new ArrayList<>();
-            for (long index = from; index <= to; index++) {
-                try {
-                    sound.addAll(frame.entries(index, index));
-                } catch (BadFrameException e) {
-                    damaged.accept(e);
-                }
-            }
-            return sound;
         }
     }
 
@@ -369,7 +352,7 @@ public final class SegmentVerifier {
                             long first = Math.max(from, frame.header().firstIndex());
                             long limit = Math.min(limitIndex, truncatedFromAfter(frame.offset()));
                             long last = Math.min(limit - 1, frame.header().lastIndexAfter());
-                            intactEntries(frame, first, last, bad -> onProblem.accept(finding(bad)))
+                            frame.intactEntries(first, last, bad -> onProblem.accept(finding(bad)))
                                     .forEach(onEntry);
                         }
 

@@ -3,7 +3,7 @@ package dev.pando.storage.wal.write;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.storage.wal.format.FrameHeader;
-import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentFile;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -181,8 +181,7 @@ final class BatchLayout {
     /** Moves on to a new segment and returns its minimum size. */
     private long newSegment(long entryBytes) {
         long minBytes = headerBytes + FrameHeader.BYTES + FrameHeader.align(entryBytes) + reserveBytes(segmentBytes);
-        long aligned =
-                (minBytes + SegmentHeader.BLOCK_BYTES - 1) / SegmentHeader.BLOCK_BYTES * SegmentHeader.BLOCK_BYTES;
+        long aligned = SegmentFile.wholeBlocks(minBytes);
         position = headerBytes;
         limit = Math.max(aligned, segmentBytes) - reserveBytes(segmentBytes);
         return aligned;

@@ -9,7 +9,6 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.snapshot.FileSnapshotStore;
-import dev.pando.storage.wal.format.FrameType;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.SealedSegment;
@@ -17,7 +16,6 @@ import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.SegmentNames;
-import dev.pando.storage.wal.format.SegmentScanner;
 import dev.pando.storage.wal.format.TermIndex;
 import dev.pando.storage.wal.recovery.LogRecovery;
 import dev.pando.storage.wal.segment.ActiveSegment;
@@ -127,7 +125,7 @@ public final class BatchWriter {
                 if (step instanceof BatchLayout.Restart) {
                     restart(Objects.requireNonNull(batch.restart()), reserved.remove());
                 } else if (step instanceof BatchLayout.Truncate truncate) {
-                    frames.append(FrameType.CUT, context(truncate.fromIndex(), voteVersion));
+                    frames.appendTruncation(context(truncate.fromIndex(), voteVersion));
                 } else if (step instanceof BatchLayout.Roll roll) {
                     roll(roll.firstIndex(), reserved.remove());
                 } else if (step instanceof BatchLayout.Append append) {
@@ -260,7 +258,7 @@ public final class BatchWriter {
         if (index == base.index()) {
             return base;
         }
-        return index == end.index() ? end : SegmentScanner.endOf(reader.readOne(index));
+        return index == end.index() ? end : LogEnd.of(reader.readOne(index));
     }
 
     private void append(List<LogEntry> entries, long voteVersion) throws IOException {
@@ -299,17 +297,12 @@ public final class BatchWriter {
         SealedSegment former = old.sealed(frames.lastCrc());
         SegmentHeader header = headerOf(firstIndex, spare, former);
         ByteBuffer encoded = header.encode();
-        int headerCrc = SegmentHeader.crcIn(encoded);
-        Path path = SegmentNames.log(directory, header.sequence());
-        nameSegment(disk, directory, encoded, spare, path);
-        counts.synced();
-
-        ActiveSegment next = open(path, header, encoded.capacity());
+        ActiveSegment next = create(header, encoded, spare);
         if (header.predecessor().sequence() == former.sequence()) {
             SealedSegmentCache.writeIndexFile(disk, former, old.index(), options.notices());
         }
         List<SealedSegment> obsolete = chain.roll(former, next);
-        moveTo(next, headerCrc, spare);
+        moveTo(next, SegmentHeader.crcIn(encoded), spare);
         old.file().release();
         delete(obsolete);
     }
@@ -319,7 +312,13 @@ public final class BatchWriter {
         space.moveTo(spare);
     }
 
-    private ActiveSegment open(Path path, SegmentHeader header, int length) throws IOException {
+    /** Durably turns a spare into the segment with this header, and opens it. */
+    private ActiveSegment create(SegmentHeader header, ByteBuffer encoded, SegmentPreallocator.Spare spare)
+            throws IOException {
+        Path path = SegmentNames.log(directory, header.sequence());
+        nameSegment(disk, directory, encoded, spare, path);
+        counts.synced();
+        int length = encoded.capacity();
         RefCountedFile file = new RefCountedFile(disk.openBlocks(path));
         return new ActiveSegment(path, file, header, length, new SegmentIndex(header.before(), length));
     }
@@ -331,11 +330,7 @@ public final class BatchWriter {
         SegmentKey key = new SegmentKey(group(), options.random().nextLong());
         SegmentHeader header = SegmentHeader.after(point, key, old.header().sequence() + 1, spare.bytes());
         ByteBuffer first = header.encode();
-        Path path = SegmentNames.log(directory, header.sequence());
-        nameSegment(disk, directory, first, spare, path);
-        counts.synced();
-
-        ActiveSegment next = open(path, header, first.capacity());
+        ActiveSegment next = create(header, first, spare);
         List<SealedSegment> obsolete = chain.restart(old.sealed(frames.lastCrc()), next);
         moveTo(next, SegmentHeader.crcIn(first), spare);
         old.file().release();
@@ -375,7 +370,7 @@ public final class BatchWriter {
                 && point.index() <= end.index()
                 && terms.termAt(point.index()) == point.term();
         if (isInLog && !snapshots.isDamaged()) {
-            chain.hideUpTo(new LogEnd(point.index(), point.term(), point.timeMs()));
+            chain.hideUpTo(LogEnd.of(point));
             trimToBase();
         }
     }

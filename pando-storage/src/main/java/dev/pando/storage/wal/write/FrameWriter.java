@@ -8,6 +8,7 @@ import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.FrameType;
 import dev.pando.storage.wal.format.LastBlock;
 import dev.pando.storage.wal.format.LogEnd;
+import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentScanner;
 import dev.pando.storage.wal.segment.ActiveSegment;
 import dev.pando.storage.wal.segment.SegmentChain;
@@ -92,7 +93,7 @@ final class FrameWriter {
 
     /** Returns the offset of the first completely unused block. */
     long nextBlock() {
-        return wholeBlocks(position());
+        return SegmentFile.wholeBlocks(position());
     }
 
     long durableUpTo() {
@@ -107,14 +108,13 @@ final class FrameWriter {
         return !unsynced.isEmpty();
     }
 
-    /** Appends a frame without entries. */
-    void append(FrameType type, Context context) throws IOException {
-        append(type, List.of(), context, context.before());
+    void appendTruncation(Context context) throws IOException {
+        append(FrameType.CUT, List.of(), context, context.before());
     }
 
     /** Appends a frame with entries of one term, and returns the new end of the log. */
     LogEnd append(List<LogEntry> entries, Context context) throws IOException {
-        LogEnd after = SegmentScanner.endOf(entries.get(entries.size() - 1));
+        LogEnd after = LogEnd.of(entries.get(entries.size() - 1));
         append(FrameType.ENTRIES, entries, context, after);
         return after;
     }
@@ -171,7 +171,7 @@ final class FrameWriter {
         }
         long wanted = (long) buffer.position() + bytes;
         if (buffer.capacity() < MAX_BUFFER_BYTES) {
-            long capacity = Math.max(wholeBlocks(wanted), 2L * buffer.capacity());
+            long capacity = Math.max(SegmentFile.wholeBlocks(wanted), 2L * buffer.capacity());
             buffer = aligned((int) Math.min(MAX_BUFFER_BYTES, capacity)).put(buffer.flip());
         }
         if (bytes > buffer.remaining()) {
@@ -184,17 +184,12 @@ final class FrameWriter {
         return larger.limit(capacity).slice();
     }
 
-    /** Rounds up to a multiple of the block size. */
-    static long wholeBlocks(long bytes) {
-        return (bytes + BLOCK_BYTES - 1) & -BLOCK_BYTES;
-    }
-
     private void flush() throws IOException {
         int end = buffer.position();
         if (end == written) {
             return;
         }
-        buffer.put(ZEROS, 0, (int) wholeBlocks(end) - end);
+        buffer.put(ZEROS, 0, (int) SegmentFile.wholeBlocks(end) - end);
         segment.file().file().write(buffer.flip(), bufferOffset);
         int lastBlock = end & -BLOCK_BYTES;
         written = end - lastBlock;

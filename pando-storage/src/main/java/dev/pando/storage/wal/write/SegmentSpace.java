@@ -1,6 +1,7 @@
 package dev.pando.storage.wal.write;
 
 import dev.pando.storage.Disk;
+import dev.pando.storage.wal.format.SegmentFile;
 import java.io.IOException;
 
 /**
@@ -57,7 +58,7 @@ final class SegmentSpace {
     long ensure(Disk.File file, long bytes, long nextBlock, long wanted) throws IOException {
         long from = Math.max(nextBlock, filledUpTo);
         if (from < Math.min(bytes, wanted)) {
-            long to = Math.min(bytes, FrameWriter.wholeBlocks(Math.max(wanted, from + STEP_BYTES)));
+            long to = Math.min(bytes, SegmentFile.wholeBlocks(Math.max(wanted, from + STEP_BYTES)));
             filledUpTo = spares.fill(file, from, to);
         }
         return Math.max(nextBlock, filledUpTo);
