@@ -81,7 +81,7 @@ final class SegmentFuzzTest {
         long at = 0;
         while (at + FrameHeader.BYTES <= bytes.length) {
             in.putInt((int) at, FrameHeader.MAGIC);
-            int head = FrameHeader.claimedHeadLength(in, (int) at, bytes.length - at);
+            int head = FrameHeader.unverifiedHeadLength(in, (int) at, bytes.length - at);
             if (head == 0) {
                 return;
             }

@@ -27,7 +27,6 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
         return offset + header.alignedLength();
     }
 
-    /** Returns all entries of the frame. */
     public List<LogEntry> entries() throws BadFrameException {
         return entries(header.firstIndex(), header.lastIndexAfter());
     }
@@ -99,11 +98,11 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
         } catch (InvalidEntryException e) {
             throw new BadFrameException(offset + position, index, String.valueOf(e.getMessage()));
         }
-        boolean right = entry.length() == length
+        boolean matches = entry.length() == length
                 && entry.crc() == FrameHeader.recordCrc(window, at, i)
                 && entry.index() == index
                 && entry.term() == header.term();
-        if (!right) {
+        if (!matches) {
             throw new BadFrameException(
                     offset + position, index, "the record does not match the frame's directory: " + entry + ".");
         }

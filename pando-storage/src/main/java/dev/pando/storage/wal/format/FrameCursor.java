@@ -81,7 +81,7 @@ public final class FrameCursor {
         if (!load(FrameHeader.BYTES)) {
             return null;
         }
-        int headLength = FrameHeader.claimedHeadLength(window, (int) (position - windowStart), limit - position);
+        int headLength = FrameHeader.unverifiedHeadLength(window, (int) (position - windowStart), limit - position);
         if (headLength == 0 || !load(headLength)) {
             return null;
         }
@@ -115,8 +115,8 @@ public final class FrameCursor {
         if (length > limit - position) {
             return false;
         }
-        boolean there = position >= windowStart && position + length <= windowStart + window.limit();
-        if (!there) {
+        boolean isLoaded = position >= windowStart && position + length <= windowStart + window.limit();
+        if (!isLoaded) {
             refill(length);
         }
         return window.limit() - (position - windowStart) >= length;

@@ -161,7 +161,7 @@ public record FrameHeader(
      * @param availableBytes the number of bytes from the frame's start to the end of the file
      * @return 0 if the bytes cannot be a frame
      */
-    public static int claimedHeadLength(ByteBuffer in, int at, long availableBytes) {
+    public static int unverifiedHeadLength(ByteBuffer in, int at, long availableBytes) {
         int length = in.getInt(at + LENGTH_AT);
         int count = in.getInt(at + COUNT_AT);
         int type = in.getInt(at + TYPE_AT);
@@ -182,7 +182,7 @@ public record FrameHeader(
     }
 
     /**
-     * Decodes a header. The buffer must hold as many bytes as {@link #claimedHeadLength} returned.
+     * Decodes a header. The buffer must hold as many bytes as {@link #unverifiedHeadLength} returned.
      *
      * @return null if the checksum is wrong
      */
@@ -215,7 +215,7 @@ public record FrameHeader(
      * Computes a salt under which a frame's checksum is valid, for a segment whose salt is lost. If the frame is
      * intact, all other frames of the segment are valid under that salt too.
      *
-     * @param in the header and directory, of the size that {@link #claimedHeadLength} returned
+     * @param in the header and directory, of the size that {@link #unverifiedHeadLength} returned
      */
     public static long saltOf(ByteBuffer in, int at, long group, long offset) {
         int headLength = headLength(in.getInt(at + COUNT_AT));

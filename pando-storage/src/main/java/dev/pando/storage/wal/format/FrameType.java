@@ -5,7 +5,7 @@ public enum FrameType {
     /** Appends entries, all of one term. */
     ENTRIES(1),
     /** Truncates the log: removes all entries from the frame's first index onwards. */
-    CUT(2),
+    TRUNCATE(2),
     /**
      * A repair frame, written in place of corrupt frames. Truncates any entries from its first index onwards, then
      * appends zero or more entries of one term. Unused space in the frame is padding.

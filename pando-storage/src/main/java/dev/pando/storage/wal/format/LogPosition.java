@@ -10,12 +10,12 @@ public record LogPosition(long sequence, long offset) {
     public static final LogPosition NONE = new LogPosition(0, 0);
 
     /** Returns a position at an unknown offset in a lost segment. Used only in memory, and never persisted. */
-    public static LogPosition somewhereIn(long sequence) {
+    public static LogPosition unknownOffsetIn(long sequence) {
         return new LogPosition(sequence, Long.MAX_VALUE);
     }
 
     /** Returns whether only the segment is known, and not the offset. */
-    public boolean isSomewhere() {
+    public boolean isOffsetUnknown() {
         return offset == Long.MAX_VALUE;
     }
 

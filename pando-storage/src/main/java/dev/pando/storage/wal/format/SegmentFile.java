@@ -22,7 +22,7 @@ public final class SegmentFile implements Disk.File {
     /** The placeholder byte. Differs from zero, which ends the log, and from the start of a frame. */
     private static final byte PLACEHOLDER = (byte) 0xeb;
 
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
 
     private final Disk.File file;
     private final Path path;
@@ -51,7 +51,7 @@ public final class SegmentFile implements Disk.File {
     }
 
     /** Like {@link #toCheck}, but unreadable blocks read as placeholder bytes. */
-    public static SegmentFile toExamine(Disk disk, Path path) throws IOException {
+    public static SegmentFile toScan(Disk disk, Path path) throws IOException {
         return new SegmentFile(disk.openToCheck(path), path, true, 0);
     }
 
@@ -100,14 +100,14 @@ public final class SegmentFile implements Disk.File {
     private void readBlocks(ByteBuffer target, long position) throws IOException {
         long end = Math.min(file.size(), position + target.remaining());
         for (long at = position; at < end; at = endOfBlock(at)) {
-            byte[] piece = new byte[(int) (Math.min(end, endOfBlock(at)) - at)];
+            byte[] chunk = new byte[(int) (Math.min(end, endOfBlock(at)) - at)];
             if (isReadable(at)) {
-                file.read(ByteBuffer.wrap(piece), at);
+                file.read(ByteBuffer.wrap(chunk), at);
             } else {
-                Arrays.fill(piece, PLACEHOLDER);
+                Arrays.fill(chunk, PLACEHOLDER);
                 unreadableBlocks.add(at / Disk.BLOCK_BYTES * Disk.BLOCK_BYTES);
             }
-            target.put(piece);
+            target.put(chunk);
         }
     }
 
@@ -160,7 +160,7 @@ public final class SegmentFile implements Disk.File {
 
     /** Returns the offset after the last non-zero byte in a range; {@code from} if the range holds only zeros. */
     public long nonZeroEnd(long from, long to) throws IOException {
-        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, to - from));
+        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, to - from));
         long end = from;
         for (long at = from; at < to && chunk.limit() > 0; at += chunk.limit()) {
             read(chunk.clear().limit((int) Math.min(chunk.capacity(), to - at)), at);
@@ -219,19 +219,19 @@ public final class SegmentFile implements Disk.File {
     /**
      * Rewrites and fsyncs a range. After a failed fsync, the data may exist only in the page cache, marked as clean.
      */
-    public void writeAgain(long from, long to) throws IOException {
+    public void rewrite(long from, long to) throws IOException {
         for (long at = from; at < to; at = endOfBlock(at)) {
             if (isReadable(at)) {
-                ByteBuffer piece = ByteBuffer.allocate((int) (Math.min(to, endOfBlock(at)) - at));
-                file.read(piece, at);
-                file.write(piece.flip(), at);
+                ByteBuffer chunk = ByteBuffer.allocate((int) (Math.min(to, endOfBlock(at)) - at));
+                file.read(chunk, at);
+                file.write(chunk.flip(), at);
             }
         }
         file.sync();
     }
 
     /** Durably extends a truncated file to its original size. */
-    public void lengthen() throws IOException {
+    public void restoreSize() throws IOException {
         if (isTruncated()) {
             writeZeros(file, file.size(), bytes);
             file.sync();
@@ -239,8 +239,8 @@ public final class SegmentFile implements Disk.File {
     }
 
     public static void writeZeros(Disk.File file, long from, long end) throws IOException {
-        for (long at = from; at < end; at += PIECE_BYTES) {
-            file.write(ByteBuffer.allocate((int) Math.min(PIECE_BYTES, end - at)), at);
+        for (long at = from; at < end; at += CHUNK_BYTES) {
+            file.write(ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end - at)), at);
         }
     }
 

@@ -115,7 +115,6 @@ public record SegmentHeader(
         return withConfiguration(null);
     }
 
-    /** Returns a copy with another file size. */
     public SegmentHeader withBytes(long bytes) {
         return new SegmentHeader(key, sequence, bytes, before, predecessor, commitIndex, configuration);
     }
@@ -134,7 +133,6 @@ public record SegmentHeader(
         return (bytes + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
     }
 
-    /** Encodes the header. */
     public ByteBuffer encode() {
         ByteBuffer out = encode(length());
         return out.putInt(CRC_AT, crcOf(out));
@@ -194,7 +192,7 @@ public record SegmentHeader(
      * @throws StorageException if the segment has a newer format, or does not match its name or group
      */
     public static Found read(Disk.File file, Path path, long group, long sequence) throws IOException {
-        Found found = readOfAny(file, path, group, sequence);
+        Found found = readAllowingTruncation(file, path, group, sequence);
         long size = file.size();
         long expected = found.header().segmentBytes();
         if (size < expected) {
@@ -205,14 +203,15 @@ public record SegmentHeader(
     }
 
     /** Like {@link #read}, but accepts a file that is truncated after the header. */
-    public static Found readOfAny(Disk.File file, Path path, long group, long sequence) throws IOException {
+    public static Found readAllowingTruncation(Disk.File file, Path path, long group, long sequence)
+            throws IOException {
         long size = file.size();
         ByteBuffer start = ByteBuffer.allocate(BLOCK_BYTES);
         if (file.read(start, 0) < BLOCK_BYTES) {
-            throw damaged(path, "the file ends after " + size + " bytes, inside its header.");
+            throw corrupt(path, "the file ends after " + size + " bytes, inside its header.");
         }
         if (start.getLong(0) != MAGIC) {
-            throw damaged(path, "the file does not start with the magic number of a log segment.");
+            throw corrupt(path, "the file does not start with the magic number of a log segment.");
         }
         int format = start.getInt(FORMAT_AT);
         int length = start.getInt(LENGTH_AT);
@@ -226,7 +225,7 @@ public record SegmentHeader(
             if (plausible) { // every format version uses such a length
                 checkNotNewerFormat(format, whole, path);
             }
-            throw damaged(path, "the checksum of the segment header is wrong.");
+            throw corrupt(path, "the checksum of the segment header is wrong.");
         }
         if (format != FORMAT) {
             throw new UnknownFormatException(path, Integer.toUnsignedString(format), FORMAT);
@@ -284,8 +283,8 @@ public record SegmentHeader(
      * Rejects a corrupt header of a newer format, which this version must not repair, unless the format field itself is
      * what is corrupt.
      */
-    private static void checkNotNewerFormat(int format, ByteBuffer damaged, Path path) throws UnknownFormatException {
-        boolean isThisOne = damaged.getInt(CRC_AT) == crcOf(damaged.putInt(FORMAT_AT, FORMAT));
+    private static void checkNotNewerFormat(int format, ByteBuffer header, Path path) throws UnknownFormatException {
+        boolean isThisOne = header.getInt(CRC_AT) == crcOf(header.putInt(FORMAT_AT, FORMAT));
         if (Integer.compareUnsigned(format, FORMAT) > 0 && !isThisOne) {
             throw new UnknownFormatException(
                     path, Integer.toUnsignedString(format) + " (and a corrupt header)", FORMAT);
@@ -312,14 +311,14 @@ public record SegmentHeader(
             return null;
         }
         if (length < 0 || length > in.capacity() - CONFIGURATION_AT) {
-            throw damaged(path, "the configuration in the segment header is longer than the header.");
+            throw corrupt(path, "the configuration in the segment header is longer than the header.");
         }
         byte[] record = new byte[length];
         in.get(CONFIGURATION_AT, record);
         try {
             return LogEntry.decode(group, record, 0, length);
         } catch (InvalidEntryException e) {
-            throw damaged(path, "the configuration in the segment header is invalid: " + e.getMessage());
+            throw corrupt(path, "the configuration in the segment header is invalid: " + e.getMessage());
         }
     }
 
@@ -336,7 +335,7 @@ public record SegmentHeader(
         }
     }
 
-    private static CorruptLogException damaged(Path path, String what) {
+    private static CorruptLogException corrupt(Path path, String what) {
         return new CorruptLogException(path, 0, 0, what);
     }
 }

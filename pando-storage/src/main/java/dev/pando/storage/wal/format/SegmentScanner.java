@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Scans and verifies a segment's frames from the start, up to the first invalid frame or the limit. Not thread-safe. */
+/**
+ * Scans and verifies a segment's frames from the start, up to the first invalid frame or the limit. Not thread-safe.
+ */
 public final class SegmentScanner {
 
     private final FrameCursor cursor;
@@ -76,14 +78,14 @@ public final class SegmentScanner {
     /**
      * Skips a corrupt range, indexing it as if it were one frame.
      *
-     * @param standIn the header that such a frame would have
+     * @param syntheticHeader the header that such a frame would have
      * @param crc the checksum that the next frame chains to
      * @param after the end of the log after the range
      * @param configurationIndexes the indexes of the readable configuration entries in the range
      */
-    public void skip(FrameHeader standIn, int crc, LogEnd after, List<Long> configurationIndexes) {
+    public void skip(FrameHeader syntheticHeader, int crc, LogEnd after, List<Long> configurationIndexes) {
         index.startPoint();
-        index.apply(standIn, index.endOffset(), after, configurationIndexes);
+        index.apply(syntheticHeader, index.endOffset(), after, configurationIndexes);
         index.startPoint();
         lastCrc = crc;
         cursor.moveTo(index.endOffset());
@@ -184,7 +186,8 @@ public final class SegmentScanner {
         boolean fits =
                 switch (header.type()) {
                     case ENTRIES -> header.count() > 0 && header.firstIndex() == end.index() + 1;
-                    case CUT -> header.count() == 0 && header.firstIndex() >= 1 && header.firstIndex() <= end.index();
+                    case TRUNCATE ->
+                        header.count() == 0 && header.firstIndex() >= 1 && header.firstIndex() <= end.index();
                     case MENDED -> header.firstIndex() >= 1 && header.firstIndex() <= end.index() + 1;
                 };
         boolean commits = header.commitIndex() <= header.lastIndexAfter();

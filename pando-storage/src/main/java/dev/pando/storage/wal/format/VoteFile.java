@@ -119,11 +119,11 @@ public final class VoteFile implements AutoCloseable {
 
     private static Version newest(Disk.File file, Path path, long group, Notices notices) throws IOException {
         Copies found = copies(file, path, group, notices);
-        if (found.damaged() > 0) {
+        if (found.corruptBlocks() > 0) {
             notices.warn(
                     "{} of {} copies of the term and vote in {} are corrupt, because of a crash during"
                             + " a write or a disk fault. Continuing with version {}, term {}.",
-                    found.damaged(),
+                    found.corruptBlocks(),
                     BLOCKS,
                     path,
                     found.newest().number(),
@@ -133,14 +133,14 @@ public final class VoteFile implements AutoCloseable {
     }
 
     /** The file's latest state, and the number of corrupt blocks. */
-    public record Copies(Version newest, int damaged) {}
+    public record Copies(Version newest, int corruptBlocks) {}
 
     /** @throws LostVoteException if both copies of a slot are corrupt, since that slot may have been the latest */
     public static Copies copies(Disk.File file, Path path, long group, Notices notices) throws IOException {
         List<Version> valid = new ArrayList<>();
         ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
         for (int number = 0; number < BLOCKS; number++) {
-            Version version = isRead(file, block.clear(), number, notices) ? decode(block, path, group, number) : null;
+            Version version = tryRead(file, block.clear(), number, notices) ? decode(block, path, group, number) : null;
             if (version != null) {
                 valid.add(version);
             }
@@ -158,7 +158,7 @@ public final class VoteFile implements AutoCloseable {
     }
 
     /** Reads a block. An unreadable block counts as corrupt. */
-    private static boolean isRead(Disk.File file, ByteBuffer block, int number, Notices notices) {
+    private static boolean tryRead(Disk.File file, ByteBuffer block, int number, Notices notices) {
         try {
             return file.read(block, (long) number * BLOCK_BYTES) == BLOCK_BYTES;
         } catch (IOException e) {

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines a log's contents at start-up. Follows the segment headers from the newest to the oldest, then reads each
- * sealed segment's index file and scans the whole newest segment. Changes nothing on disk. Runs on the thread that opens the log.
+ * sealed segment's index file and scans the whole newest segment. Changes nothing on disk. Runs on the thread that
+ * opens the log.
  */
 public final class LogRecovery {
     private static final int CONFIGURATION_WINDOW_BYTES = 4096;

@@ -159,7 +159,7 @@ final class ChainReconstructor {
             segments.put(newest, lostNewest(newest));
         }
         return salvaged == null || !salvaged.isHeaderIntact()
-                ? LogPosition.somewhereIn(newest)
+                ? LogPosition.unknownOffsetIn(newest)
                 : new LogPosition(newest, salvaged.header().segmentBytes());
     }
 
@@ -201,7 +201,9 @@ final class ChainReconstructor {
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
             try {
                 return new SalvagedSegment(
-                        path, SegmentHeader.readOfAny(file, path, group, sequence), SalvagedSegment.State.INTACT);
+                        path,
+                        SegmentHeader.readAllowingTruncation(file, path, group, sequence),
+                        SalvagedSegment.State.INTACT);
             } catch (CorruptLogException e) {
                 SegmentHeader.Found corrected = SegmentHeader.readCorrected(file, path, group, sequence);
                 SegmentHeader.Found found = corrected == null ? headerOf(file, path, sequence) : corrected;

@@ -249,7 +249,7 @@ final class CorruptionMap {
     long bytesFrom(int at, long offset) {
         boolean isAnyLost = segments.subList(at, segments.size()).stream()
                 .anyMatch(segment -> segment.salvaged().state() == SalvagedSegment.State.LOST);
-        if (isAnyLost || durable.isSomewhere()) {
+        if (isAnyLost || durable.isOffsetUnknown()) {
             return Long.MAX_VALUE;
         }
         return segments.subList(at, segments.size()).stream()
@@ -267,7 +267,9 @@ final class CorruptionMap {
         return snapshot.index() > before.index() ? LogEnd.of(snapshot) : before;
     }
 
-    /** Returns the position of the segment that holds or would hold an entry; 0 for entries before the first segment. */
+    /**
+     * Returns the position of the segment that holds or would hold an entry; 0 for entries before the first segment.
+     */
     int positionOf(long index) {
         int at = segments.size() - 1;
         while (at > 0 && segments.get(at).firstIndex() > index) {

@@ -189,7 +189,8 @@ final class CorruptionScanner {
             return false;
         }
         FrameHeader head = next.header();
-        if (head.type() == FrameType.CUT) { // the entries that it truncated are unknown, so include it in the range
+        if (head.type()
+                == FrameType.TRUNCATE) { // the entries that it truncated are unknown, so include it in the range
             skip(next.end(), next.crc(), head.before());
         } else {
             skip(next.offset(), head.previousCrc(), head.before());
@@ -252,7 +253,7 @@ final class CorruptionScanner {
             Frame frame = Objects.requireNonNull(finder.tryHead(), "the frame was readable earlier");
             FrameHeader head = frame.header();
             if (head.firstIndex() <= range.lastIndex()) {
-                return head.type() == FrameType.CUT
+                return head.type() == FrameType.TRUNCATE
                         ? range.frames().upTo(frame.end(), frame.crc(), head.before())
                         : range.frames().upTo(frame.offset(), head.previousCrc(), head.before());
             }
@@ -273,7 +274,7 @@ final class CorruptionScanner {
     private void skip(long endOffset, int nextCrc, LogEnd after) {
         CorruptRange.LostFrames range = lostUpTo(endOffset, nextCrc, after);
         ranges.add(range);
-        scan.skip(RepairFrameEncoder.standIn(range, header.firstIndex()), nextCrc, after, List.of());
+        scan.skip(RepairFrameEncoder.syntheticHeader(range, header.firstIndex()), nextCrc, after, List.of());
     }
 
     /** Describes the frames from the current position onwards as lost. */

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class DivergenceFinder {
-    /** The initial number of entries to step back when searching for the point where two logs match. Doubles each time. */
+    /**
+     * The initial number of entries to step back when searching for the point where two logs match. Doubles each time.
+     */
     private static final int FIRST_STEP_BACK = 64;
 
     private final CorruptionMap log;
@@ -59,7 +61,9 @@ final class DivergenceFinder {
         return wider == null ? corruption : wider;
     }
 
-    /** Returns whether only a leader's log can fill a range: its contents are unknown, or no member has them any more. */
+    /**
+     * Returns whether only a leader's log can fill a range: its contents are unknown, or no member has them any more.
+     */
     boolean isForLeader(CorruptRange range) {
         return range.lastIndex() == LogRepair.UNKNOWN
                 || (isCoveredCompacted && range.lastIndex() <= log.snapshot().index());

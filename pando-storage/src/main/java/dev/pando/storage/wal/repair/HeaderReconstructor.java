@@ -54,7 +54,7 @@ record HeaderReconstructor(SegmentKey key, FrameHeader first, int offset) {
         if (file.read(head, at) < FrameHeader.BYTES) {
             return null;
         }
-        int length = FrameHeader.claimedHeadLength(head, 0, size - at);
+        int length = FrameHeader.unverifiedHeadLength(head, 0, size - at);
         if (length == 0) {
             return null;
         }
@@ -71,7 +71,7 @@ record HeaderReconstructor(SegmentKey key, FrameHeader first, int offset) {
             FrameHeader head = first.header();
             int crc = first.crc();
             boolean isBeginning =
-                    head.type() != FrameType.CUT && first.entries().size() == head.count();
+                    head.type() != FrameType.TRUNCATE && first.entries().size() == head.count();
             return isBeginning && (!needsSecond || cursor.next().header().previousCrc() == crc) ? head : null;
         } catch (BadFrameException e) {
             return null;

@@ -243,13 +243,14 @@ public final class OfflineLogRepair implements LogRepair {
                 () -> openToWrite(at));
     }
 
-    /** First makes the newest segment durable and records that, or a partly repaired range could look like a torn write. */
+    /**
+     * First makes the newest segment durable and records that, or a partly repaired range could look like a torn write.
+     */
     private SegmentFile openToWrite(int at) throws IOException {
         CorruptionMap.Segment segment = log.segment(at);
         if (segment.isNewest() && segment.usedUpTo() > segment.durableUpTo()) {
             try (SegmentFile file = segment.salvaged().open(directory.disk())) {
-                file.writeAgain(
-                        Math.max(segment.salvaged().found().length(), segment.durableUpTo()), segment.usedUpTo());
+                file.rewrite(Math.max(segment.salvaged().found().length(), segment.durableUpTo()), segment.usedUpTo());
             }
             vote.recordDurable(new LogPosition(segment.header().sequence(), segment.usedUpTo()));
             log.markDurable(at, segment.usedUpTo());

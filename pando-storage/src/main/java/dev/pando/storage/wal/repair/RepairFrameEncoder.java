@@ -46,11 +46,11 @@ final class RepairFrameEncoder {
     static @Nullable ByteBuffer encode(
             SegmentKey key, CorruptRange.LostFrames range, LogEnd before, List<LogEntry> entries) {
         RepairFrameEncoder frames = new RepairFrameEncoder(key, range, before);
-        for (List<LogEntry> together : split(entries)) {
-            if (FrameHeader.lengthOf(together) > frames.out.remaining()) {
+        for (List<LogEntry> frame : split(entries)) {
+            if (FrameHeader.lengthOf(frame) > frames.out.remaining()) {
                 return null;
             }
-            frames.add(together);
+            frames.add(frame);
         }
         if (frames.out.hasRemaining() && frames.out.remaining() < FrameHeader.BYTES) {
             return null;
@@ -65,7 +65,7 @@ final class RepairFrameEncoder {
      *
      * @param firstIndex the segment's first index
      */
-    static FrameHeader standIn(CorruptRange.LostFrames range, long firstIndex) {
+    static FrameHeader syntheticHeader(CorruptRange.LostFrames range, long firstIndex) {
         long first = Math.max(firstIndex, Math.min(range.firstIndex(), range.lastIndex()));
         return new FrameHeader(
                 FrameType.MENDED,
@@ -84,8 +84,8 @@ final class RepairFrameEncoder {
     /** Returns a size that is sufficient for the entries. */
     static int lengthOfAll(List<LogEntry> entries) {
         long length = 0;
-        for (List<LogEntry> together : split(entries)) {
-            length += FrameHeader.align(FrameHeader.lengthOf(together));
+        for (List<LogEntry> frame : split(entries)) {
+            length += FrameHeader.align(FrameHeader.lengthOf(frame));
         }
         return Math.toIntExact(length);
     }

@@ -25,7 +25,8 @@ record RepairSegmentWriter(SegmentHeader header, List<LogEntry> entries) {
     }
 
     /**
-     * Creates or replaces the segment, padded so that it ends at the offset that its successor's header or the vote file records.
+     * Creates or replaces the segment, padded so that it ends at the offset that its successor's header or the vote
+     * file records.
      *
      * @param lastCrc the checksum that the next segment chains to; null if there is no next segment
      * @return false if the entries do not fit before {@code end}; nothing was then changed

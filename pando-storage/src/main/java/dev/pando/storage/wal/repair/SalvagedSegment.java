@@ -54,7 +54,6 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
                 state == State.LOST ? State.LOST : State.WITHOUT_HEADER);
     }
 
-    /** Returns a copy with another predecessor. */
     SalvagedSegment withPredecessor(SegmentHeader.Predecessor predecessor) {
         SegmentHeader header = header();
         return withHeader(new SegmentHeader(
@@ -76,7 +75,7 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
     void restore(LogDirectory directory, @Nullable LogEntry configuration, List<Long> unreadableBlocks)
             throws IOException {
         try (SegmentFile file = open(directory.disk())) {
-            file.lengthen();
+            file.restoreSize();
             file.overwriteUnreadable(unreadableBlocks);
         }
         if (state == State.WITHOUT_HEADER) {

@@ -91,7 +91,7 @@ public final class SealedSegmentRepair implements LiveRepair {
             }
             CorruptionScanner.Result found;
             List<Long> unreadableBlocks;
-            try (SegmentFile file = SegmentFile.toExamine(disk, path)) {
+            try (SegmentFile file = SegmentFile.toScan(disk, path)) {
                 found = scan(file, sealed);
                 unreadableBlocks = file.unreadableBlocks();
             }
@@ -111,7 +111,7 @@ public final class SealedSegmentRepair implements LiveRepair {
     private void install(SealedSegment segment, CorruptionScanner.Result found) throws IOException {
         sealedSegments.install(segment, found.index(), found.ranges().isEmpty());
         if (!chain.contains(segment)) { // it was just deleted
-            sealedSegments.forget(segment);
+            sealedSegments.invalidate(segment);
             sealedSegments.markCorrupt(segment);
         }
     }

@@ -14,7 +14,9 @@ import java.io.IOException;
 final class VoteRepair {
     private final LogDirectory directory;
 
-    /** This member's term; {@link LogRepair#UNKNOWN} if the term and vote are lost, in which case no leader qualifies. */
+    /**
+     * This member's term; {@link LogRepair#UNKNOWN} if the term and vote are lost, in which case no leader qualifies.
+     */
     private long term;
 
     VoteRepair(LogDirectory directory) {

@@ -117,7 +117,7 @@ public final class LogReader {
         List<SegmentIndex.Span> spans = new ArrayList<>();
         long next = from;
         long bytes = 0;
-        while (open.isWhole() && next <= to && next < segment.limitIndex()) {
+        while (open.isIntact() && next <= to && next < segment.limitIndex()) {
             SegmentIndex.Span span = open.index().span(next, segment.limitIndex());
             bytes += span.endOffset() - span.offset();
             if (bytes > maxBytes || span.limitIndex() <= next) {
@@ -163,7 +163,7 @@ public final class LogReader {
         try {
             SegmentIndex.Span span = open.index().span(from, segment.limitIndex());
             List<LogEntry> found = readFrames(open.file().file(), segment.path(), segment.key(), span, from, to);
-            return open.isWhole() ? found : liveEntries(found, segment, span);
+            return open.isIntact() ? found : liveEntries(found, segment, span);
         } catch (CorruptLogException e) {
             sealedSegments.markCorrupt(segment);
             throw e;

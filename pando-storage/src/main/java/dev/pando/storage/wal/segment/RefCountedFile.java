@@ -7,7 +7,7 @@ import java.io.IOException;
 /** A reference-counted open file, shared between threads and closed when the last reference is released. */
 public final class RefCountedFile {
     private final Disk.File file;
-    private int users = 1; // guarded by this
+    private int references = 1; // guarded by this
 
     /** The caller holds the first reference. */
     public RefCountedFile(Disk.File file) {
@@ -20,17 +20,17 @@ public final class RefCountedFile {
 
     /** Adds a reference. Fails if the file is already closed. */
     synchronized RefCountedFile retain() throws IOException {
-        if (users == 0) {
+        if (references == 0) {
             throw new StorageException("The log is closed.");
         }
-        users++;
+        references++;
         return this;
     }
 
     public void release() throws IOException {
         boolean last;
         synchronized (this) {
-            last = --users == 0;
+            last = --references == 0;
         }
         if (last) {
             file.close();

@@ -32,9 +32,9 @@ public final class SealedSegmentCache implements AutoCloseable {
      * An open segment.
      *
      * @param file the open file, which the caller must release
-     * @param isWhole whether the segment is intact; if not, the index may point to replaced or corrupt entries
+     * @param isIntact whether the segment is intact; if not, the index may point to replaced or corrupt entries
      */
-    record Open(RefCountedFile file, SegmentIndex index, boolean isWhole) {}
+    record Open(RefCountedFile file, SegmentIndex index, boolean isIntact) {}
 
     public SealedSegmentCache(Disk disk, Notices notices) {
         this.disk = disk;
@@ -78,9 +78,9 @@ public final class SealedSegmentCache implements AutoCloseable {
     private void evict() throws IOException {
         Iterator<Open> eldest = open.values().iterator();
         while (open.size() > KEPT_OPEN) {
-            Open leaving = eldest.next();
+            Open evicted = eldest.next();
             eldest.remove();
-            leaving.file().release();
+            evicted.file().release();
         }
     }
 
@@ -92,34 +92,34 @@ public final class SealedSegmentCache implements AutoCloseable {
     /**
      * Installs the index from a corruption scan, so that the segment's intact entries stay readable.
      *
-     * @param isWhole whether the segment is intact; if not, no index file is written, so that the next start can find
+     * @param isIntact whether the segment is intact; if not, no index file is written, so that the next start can find
      *     the corruption
      */
-    public synchronized void install(SealedSegment segment, SegmentIndex index, boolean isWhole) throws IOException {
-        forget(segment);
+    public synchronized void install(SealedSegment segment, SegmentIndex index, boolean isIntact) throws IOException {
+        invalidate(segment);
         if (closed) {
             return;
         }
-        if (isWhole) {
+        if (isIntact) {
             writeIndexFile(disk, segment, index, notices);
         }
         RefCountedFile file = new RefCountedFile(SegmentFile.open(disk, segment.path()));
-        open.put(segment.sequence(), new Open(file, index, isWhole));
+        open.put(segment.sequence(), new Open(file, index, isIntact));
         evict();
     }
 
     /** Evicts a segment that was removed from the log. */
-    public synchronized void forget(SealedSegment segment) throws IOException {
-        Open leaving = open.remove(segment.sequence());
-        if (leaving != null) {
-            leaving.file().release();
+    public synchronized void invalidate(SealedSegment segment) throws IOException {
+        Open evicted = open.remove(segment.sequence());
+        if (evicted != null) {
+            evicted.file().release();
         }
     }
 
     @Override
     public synchronized void close() throws IOException {
-        for (Open leaving : open.values()) {
-            leaving.file().release();
+        for (Open evicted : open.values()) {
+            evicted.file().release();
         }
         open.clear();
         closed = true;

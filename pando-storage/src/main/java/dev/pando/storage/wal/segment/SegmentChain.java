@@ -42,7 +42,6 @@ public final class SegmentChain {
     /** The location of an entry. */
     sealed interface Location {}
 
-    /** A location in a sealed segment. */
     record InSealed(SealedSegment segment) implements Location {}
 
     /**
@@ -80,15 +79,15 @@ public final class SegmentChain {
      * @param upTo only segments with no entry after this index are removed
      * @return the removed segments, oldest first
      */
-    public synchronized List<SealedSegment> dropUpTo(long upTo) {
+    public synchronized List<SealedSegment> removeUpTo(long upTo) {
         int count = 0;
         while (count < sealed.size() && sealed.get(count).limitIndex() - 1 <= upTo) {
             count++;
         }
         List<SealedSegment> beginning = sealed.subList(0, count);
-        List<SealedSegment> dropped = List.copyOf(beginning);
+        List<SealedSegment> removed = List.copyOf(beginning);
         beginning.clear();
-        return dropped;
+        return removed;
     }
 
     /**
@@ -98,11 +97,11 @@ public final class SegmentChain {
      * @return the replaced segments, oldest first
      */
     public synchronized List<SealedSegment> restart(SealedSegment former, ActiveSegment next) {
-        List<SealedSegment> dead = new ArrayList<>(sealed);
-        dead.add(former);
+        List<SealedSegment> obsolete = new ArrayList<>(sealed);
+        obsolete.add(former);
         sealed.clear();
         active = next;
-        return dead;
+        return obsolete;
     }
 
     /** Locates an entry; returns null if the log does not hold it. */
@@ -191,20 +190,20 @@ public final class SegmentChain {
      * @return the segments that no longer have live entries
      */
     public synchronized List<SealedSegment> roll(SealedSegment former, ActiveSegment next) {
-        List<SealedSegment> dead = new ArrayList<>();
+        List<SealedSegment> obsolete = new ArrayList<>();
         long limit = next.header().firstIndex();
         sealed.add(former);
         for (int i = sealed.size() - 1; i >= 0; i--) {
             SealedSegment segment = sealed.get(i);
             long live = Math.min(limit, segment.limitIndex());
             if (live <= segment.firstIndex()) {
-                dead.add(segment);
+                obsolete.add(segment);
                 sealed.remove(i);
             } else if (live != segment.limitIndex()) {
                 sealed.set(i, segment.withLimit(live));
             }
         }
         active = next;
-        return dead;
+        return obsolete;
     }
 }

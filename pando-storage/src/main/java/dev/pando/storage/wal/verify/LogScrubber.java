@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Verifies the sealed segments and then the snapshot. Skips files that are deleted in the meantime. Not thread-safe.
  */
 public final class LogScrubber implements Scrub {
-    private static final int PIECE_BYTES = 256 << 10;
+    private static final int CHUNK_BYTES = 256 << 10;
 
     private final Disk disk;
     private final SegmentChain chain;
@@ -112,7 +112,7 @@ public final class LogScrubber implements Scrub {
             this.segment = segment;
             this.file = SegmentFile.toCheck(disk, segment.path());
             try {
-                this.scan = new SegmentScanner(file, segment.readHeader(file), segment.end(), PIECE_BYTES);
+                this.scan = new SegmentScanner(file, segment.readHeader(file), segment.end(), CHUNK_BYTES);
             } catch (IOException | RuntimeException e) {
                 file.close();
                 throw e;
@@ -123,7 +123,7 @@ public final class LogScrubber implements Scrub {
         public long verifyNext() throws IOException {
             try {
                 long from = scan.index().endOffset();
-                check(scan.run(from + PIECE_BYTES));
+                check(scan.run(from + CHUNK_BYTES));
                 return scan.index().endOffset() - from;
             } catch (CorruptLogException e) {
                 if (!chain.contains(segment)) {
@@ -168,7 +168,7 @@ public final class LogScrubber implements Scrub {
         public long verifyNext() throws IOException {
             long bytes = 0;
             int more = 0;
-            while (bytes < PIECE_BYTES && more >= 0 && Objects.equals(snapshots.current(), reader.snapshot())) {
+            while (bytes < CHUNK_BYTES && more >= 0 && Objects.equals(snapshots.current(), reader.snapshot())) {
                 more = reader.read(content.clear());
                 bytes += Math.max(0, more);
             }

@@ -77,19 +77,19 @@ public final class LogVerifier {
                 VoteFile.Copies copies = VoteFile.copies(file, path, group, Notices.LOGGED);
                 durable = copies.newest().log();
                 HardState state = copies.newest().state();
-                String holds =
+                String contents =
                         "term " + state.term() + (state.vote() == null ? ", no vote" : ", vote for " + state.vote());
-                List<Finding> findings = copies.damaged() == 0
+                List<Finding> findings = copies.corruptBlocks() == 0
                         ? List.of()
                         : List.of(Finding.note(
                                 path,
                                 0,
                                 0,
-                                copies.damaged()
+                                copies.corruptBlocks()
                                         + " of the 4 copies of the term and vote are corrupt, because of a crash"
                                         + " during a write or a disk fault; the member overwrites them as it"
                                         + " runs."));
-                files.add(new SurveyedFile(path, size, holds, findings));
+                files.add(new SurveyedFile(path, size, contents, findings));
             } catch (StorageException e) {
                 files.add(new SurveyedFile(path, size, "term and vote", List.of(Finding.of(e, path))));
             }
@@ -98,8 +98,8 @@ public final class LogVerifier {
         }
     }
 
-    private static SurveyedFile missing(Path path, String holds, String what) {
-        return new SurveyedFile(path, 0, holds, List.of(Finding.damage(path, 0, 0, what)));
+    private static SurveyedFile missing(Path path, String contents, String what) {
+        return new SurveyedFile(path, 0, contents, List.of(Finding.damage(path, 0, 0, what)));
     }
 
     /** Determines which segments make up the log, from the newest backwards. */
@@ -108,7 +108,7 @@ public final class LogVerifier {
             return;
         }
         SegmentVerifier newest = segments.lastEntry().getValue();
-        newest.isNewest(durable.within(newest.sequence()));
+        newest.markNewest(durable.within(newest.sequence()));
         if (durable.sequence() > newest.sequence()) {
             Path path = SegmentNames.log(log, durable.sequence());
             joins.add(Finding.damage(
@@ -157,7 +157,7 @@ public final class LogVerifier {
             return; // already reported
         }
         SegmentHeader.Predecessor known = header.predecessor();
-        segment.isSealedAt(known.end());
+        segment.markSealedAt(known.end());
         if (known.end() != segment.end() || known.crc() != segment.lastCrc()) {
             joins.add(Finding.damage(
                     segment.path(),
@@ -180,7 +180,7 @@ public final class LogVerifier {
                         segment.path(), 0, 0, "the segment is no longer part of the log; the next start deletes it."));
             }
             joins.stream().filter(join -> join.file().equals(segment.path())).forEach(findings::add);
-            files.add(new SurveyedFile(segment.path(), segment.bytes(), holds(segment, isLive), findings));
+            files.add(new SurveyedFile(segment.path(), segment.bytes(), contents(segment, isLive), findings));
             verifyIndexFile(segment);
         }
         for (Finding join : joins) {
@@ -190,7 +190,7 @@ public final class LogVerifier {
         }
     }
 
-    private String holds(SegmentVerifier segment, boolean isLive) {
+    private String contents(SegmentVerifier segment, boolean isLive) {
         if (!isLive) {
             return "unused data";
         }
@@ -222,9 +222,9 @@ public final class LogVerifier {
         }
         SealedSegment sealed = new SealedSegment(
                 segment.path(), header, header.length(), segment.end(), segment.lastCrc(), segment.lastIndex() + 1);
-        boolean isRight = IndexFile.read(disk, sealed) != null;
+        boolean isValid = IndexFile.read(disk, sealed) != null;
         try (Disk.File file = disk.open(path)) {
-            List<Finding> findings = isRight
+            List<Finding> findings = isValid
                     ? List.of()
                     : List.of(Finding.note(
                             path,

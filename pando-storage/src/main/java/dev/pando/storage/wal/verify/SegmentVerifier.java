@@ -187,7 +187,7 @@ public final class SegmentVerifier {
     }
 
     /** Applies the end offset that the segment's successor records. */
-    void isSealedAt(long offset) throws IOException {
+    void markSealedAt(long offset) throws IOException {
         sealedAt = offset;
         if (end > offset) {
             try (Disk.File file = SegmentFile.toRepair(disk, path)) {
@@ -203,7 +203,7 @@ public final class SegmentVerifier {
      *
      * @param durable the offset up to which the vote file says that the segment was fsynced
      */
-    void isNewest(long durable) throws IOException {
+    void markNewest(long durable) throws IOException {
         try (SegmentFile file = SegmentFile.toRepair(disk, path)) {
             Problem torn = key == null ? null : findTornWrite(new TailClassifier(file, key, bytes, durable));
             if (torn != null) {

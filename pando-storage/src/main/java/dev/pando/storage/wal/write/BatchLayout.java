@@ -16,9 +16,8 @@ final class BatchLayout {
     private static final long BARE_FRAME_BYTES = FrameHeader.BYTES;
 
     private static final int MAX_RESERVE_BYTES = 64 << 10;
-    private static final int RESERVE_SHARE = 16;
+    private static final int RESERVE_DIVISOR = 16;
 
-    /** One step of the plan. */
     sealed interface Step {}
 
     /** Truncates the active segment's entries from this index onwards. */
@@ -118,7 +117,7 @@ final class BatchLayout {
      * no-ops.
      */
     static long reserveBytes(int segmentBytes) {
-        return Math.min(MAX_RESERVE_BYTES, segmentBytes / RESERVE_SHARE);
+        return Math.min(MAX_RESERVE_BYTES, segmentBytes / RESERVE_DIVISOR);
     }
 
     private void place(Space space) {

@@ -40,9 +40,10 @@ public record BatchPlan(
      */
     public static BatchPlan of(
             List<Ready.Persist> batch, LogEnd end, long term, long commitIndex, LongUnaryOperator termAt) {
-        Sum sum = new Sum(end, term, commitIndex, termAt);
-        batch.forEach(sum::add);
-        return new BatchPlan(sum.hardState, sum.restart, sum.truncateFrom, sum.entries.build(), sum.commitIndex);
+        Accumulator merged = new Accumulator(end, term, commitIndex, termAt);
+        batch.forEach(merged::add);
+        return new BatchPlan(
+                merged.hardState, merged.restart, merged.truncateFrom, merged.entries.build(), merged.commitIndex);
     }
 
     public boolean changesLog() {
@@ -59,7 +60,7 @@ public record BatchPlan(
                         entry.kind() == EntryKind.CONFIG || (entry.kind() == EntryKind.NOOP && entry.session() == 0));
     }
 
-    private static final class Sum {
+    private static final class Accumulator {
         private final LogEnd durable;
         private final LongUnaryOperator termAt;
         private long term;
@@ -71,7 +72,7 @@ public record BatchPlan(
         private Entries.Builder entries = new Entries.Builder();
         private long commitIndex;
 
-        Sum(LogEnd durable, long term, long commitIndex, LongUnaryOperator termAt) {
+        Accumulator(LogEnd durable, long term, long commitIndex, LongUnaryOperator termAt) {
             this.durable = durable;
             this.termAt = termAt;
             this.term = term;

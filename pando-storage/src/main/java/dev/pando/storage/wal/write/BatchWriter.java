@@ -143,7 +143,7 @@ public final class BatchWriter {
 
     /** Records that the whole active segment is preallocated. */
     public void markActivePreallocated() {
-        space.isFilled(chain.active().header().segmentBytes());
+        space.markPreallocated(chain.active().header().segmentBytes());
     }
 
     public LogEnd end() {
@@ -211,10 +211,10 @@ public final class BatchWriter {
      * are faster. The unused part of the sparse segment takes no disk space.
      */
     private boolean shouldRollEarly(BatchPlan batch) {
-        return space.isUnfilled()
+        return space.isSparse()
                 && batch.truncateFrom() == 0
                 && end.index() >= chain.active().header().firstIndex()
-                && spares.isFilledOneWanted();
+                && spares.isPreallocatedSpareWanted();
     }
 
     /** Returns the maximum size of a new segment's header, over all configurations that it could hold. */
@@ -246,7 +246,7 @@ public final class BatchWriter {
             }
         } catch (StorageFullException e) {
             for (SegmentPreallocator.Spare spare : taken) {
-                spares.giveBack(spare);
+                spares.returnUnused(spare);
             }
             throw e;
         }
@@ -353,7 +353,7 @@ public final class BatchWriter {
             return; // an older snapshot may replace it
         }
         List<SealedSegment> covered =
-                chain.dropUpTo(Math.min(upTo, snapshots.point().index()));
+                chain.removeUpTo(Math.min(upTo, snapshots.point().index()));
         if (covered.isEmpty()) {
             return;
         }
@@ -421,7 +421,7 @@ public final class BatchWriter {
     /** Deletes segments. A failure is harmless, because the next start deletes them. */
     private void delete(List<SealedSegment> obsolete) throws IOException {
         for (SealedSegment segment : obsolete) {
-            sealedSegments.forget(segment);
+            sealedSegments.invalidate(segment);
             try {
                 disk.delete(segment.indexFile());
                 disk.delete(segment.path());
@@ -436,7 +436,7 @@ public final class BatchWriter {
         ActiveSegment active = chain.active();
         spares.setWritesLarge(largeWrites.areWritesLarge());
         if (frames.position() > active.header().segmentBytes() / PREALLOCATE_AFTER
-                || (space.isUnfilled() && !largeWrites.areWritesLarge())) {
+                || (space.isSparse() && !largeWrites.areWritesLarge())) {
             spares.prepareAhead();
         }
     }
@@ -444,7 +444,7 @@ public final class BatchWriter {
     /** Preallocates the reserved space when the log is idle, because the disk may fill up before the next write. */
     public void settle() throws IOException {
         ActiveSegment active = chain.active();
-        if (space.isUnfilled()) {
+        if (space.isSparse()) {
             largeWrites.reset();
             preallocateAhead();
             long wanted = frames.position() + BatchLayout.reserveBytes(options.segmentBytes());

@@ -109,7 +109,7 @@ final class FrameWriter {
     }
 
     void appendTruncation(Context context) throws IOException {
-        append(FrameType.CUT, List.of(), context, context.before());
+        append(FrameType.TRUNCATE, List.of(), context, context.before());
     }
 
     /** Appends a frame with entries of one term, and returns the new end of the log. */

@@ -9,7 +9,7 @@ final class LargeWriteDetector {
      * Writes count as large until they drop below 1/n of the threshold. This hysteresis matters because each switch
      * back zero-fills a whole file, which stalls the log.
      */
-    private static final int UNTIL_SHARE = 3;
+    private static final int HYSTERESIS_DIVISOR = 3;
 
     private final long thresholdBytes;
     private long bytes;
@@ -24,7 +24,7 @@ final class LargeWriteDetector {
         bytes += written;
         syncs++;
         if (syncs == WINDOW || bytes >= thresholdBytes * WINDOW) {
-            areWritesLarge = bytes >= thresholdBytes * WINDOW / (areWritesLarge ? UNTIL_SHARE : 1);
+            areWritesLarge = bytes >= thresholdBytes * WINDOW / (areWritesLarge ? HYSTERESIS_DIVISOR : 1);
             bytes = 0;
             syncs = 0;
         }

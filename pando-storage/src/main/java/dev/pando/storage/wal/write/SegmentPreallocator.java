@@ -25,7 +25,7 @@ public final class SegmentPreallocator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentPreallocator.class);
 
     /** The size of one zero-filling write, which bounds how long a concurrent fsync of the log waits. */
-    private static final int PIECE_BYTES = 128 << 10;
+    private static final int CHUNK_BYTES = 128 << 10;
 
     /**
      * The maximum interval, in attempts, between real allocations while a full disk reports no additional free space.
@@ -42,9 +42,9 @@ public final class SegmentPreallocator implements AutoCloseable {
     private static final long MIN_FREE_BYTES = 1 << 30;
 
     /** Block-aligned, so that it is written without a copy. */
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PIECE_BYTES + Disk.BLOCK_BYTES)
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CHUNK_BYTES + Disk.BLOCK_BYTES)
             .alignedSlice(Disk.BLOCK_BYTES)
-            .limit(PIECE_BYTES)
+            .limit(CHUNK_BYTES)
             .slice()
             .asReadOnlyBuffer();
 
@@ -81,7 +81,7 @@ public final class SegmentPreallocator implements AutoCloseable {
     private long failedRequestBytes; // guarded by this
     private int attempts; // guarded by this
 
-    private long made; // guarded by this
+    private long nextNumber; // guarded by this
     private @Nullable IOException failure; // guarded by this
 
     /**
@@ -124,13 +124,12 @@ public final class SegmentPreallocator implements AutoCloseable {
         }
     }
 
-    /** Sets whether recent fsyncs are large. */
     synchronized void setWritesLarge(boolean condition) {
         areWritesLarge = condition;
     }
 
     /** Returns whether a filled spare is ready and recent fsyncs are small. */
-    synchronized boolean isFilledOneWanted() {
+    synchronized boolean isPreallocatedSpareWanted() {
         return !areWritesLarge && !ready.isEmpty() && ready.getFirst().isFilled();
     }
 
@@ -149,8 +148,8 @@ public final class SegmentPreallocator implements AutoCloseable {
             filling = true;
         }
         try {
-            dropUnfilled();
-            spare = make(options.segmentBytes());
+            deleteSparseSpare();
+            spare = create(options.segmentBytes());
         } catch (DiskFullException e) {
             recordDiskFull(options.segmentBytes());
             options.notices()
@@ -175,13 +174,13 @@ public final class SegmentPreallocator implements AutoCloseable {
     }
 
     /** Deletes a sparse spare, so that a filled one can replace it now that writes are small. */
-    private void dropUnfilled() throws IOException {
-        Spare useless;
+    private void deleteSparseSpare() throws IOException {
+        Spare sparse;
         synchronized (this) {
-            useless = ready.isEmpty() || ready.getFirst().isFilled() ? null : ready.removeFirst();
+            sparse = ready.isEmpty() || ready.getFirst().isFilled() ? null : ready.removeFirst();
         }
-        if (useless != null) {
-            disk.delete(useless.path());
+        if (sparse != null) {
+            disk.delete(sparse.path());
         }
     }
 
@@ -208,7 +207,7 @@ public final class SegmentPreallocator implements AutoCloseable {
                 disk.delete(prepared.path()); // it is sparse and may not fit on the disk
             }
             failFastIfStillFull(bytes);
-            Spare spare = makeInPlaceOfSmaller(bytes);
+            Spare spare = createReplacingSmaller(bytes);
             if (spare == null) {
                 throw new IOException("The log in " + directory + " is closed.");
             }
@@ -231,7 +230,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         long at = from;
         try {
             while (at < to) {
-                int length = (int) Math.min(PIECE_BYTES, to - at);
+                int length = (int) Math.min(CHUNK_BYTES, to - at);
                 file.write(ZEROS.slice(0, length), at);
                 at += length;
             }
@@ -296,9 +295,9 @@ public final class SegmentPreallocator implements AutoCloseable {
     }
 
     /** Creates a spare. If the disk is full, deletes a ready spare that is too small for a large entry, and retries. */
-    private @Nullable Spare makeInPlaceOfSmaller(long bytes) throws IOException {
+    private @Nullable Spare createReplacingSmaller(long bytes) throws IOException {
         try {
-            return make(bytes);
+            return create(bytes);
         } catch (DiskFullException e) {
             Spare smaller;
             synchronized (this) {
@@ -308,7 +307,7 @@ public final class SegmentPreallocator implements AutoCloseable {
                 throw e;
             }
             disk.delete(smaller.path());
-            return make(bytes);
+            return create(bytes);
         }
     }
 
@@ -327,7 +326,7 @@ public final class SegmentPreallocator implements AutoCloseable {
     }
 
     /** Takes back a spare that was not used. */
-    void giveBack(Spare spare) throws IOException {
+    void returnUnused(Spare spare) throws IOException {
         boolean kept;
         synchronized (this) {
             kept = spare.bytes() == options.segmentBytes() && ready.isEmpty();
@@ -345,13 +344,13 @@ public final class SegmentPreallocator implements AutoCloseable {
     }
 
     /** Creates a spare; returns null if the log was closed in the meantime. */
-    private @Nullable Spare make(long bytes) throws IOException {
+    private @Nullable Spare create(long bytes) throws IOException {
         Path path;
         synchronized (this) {
-            path = SegmentNames.unfinished(directory, prefix + made++);
+            path = SegmentNames.unfinished(directory, prefix + nextNumber++);
         }
         disk.create(path).close();
-        boolean isFilled = !mayStayUnfilled();
+        boolean isFilled = !mayBeSparse();
         boolean complete = false;
         try (Disk.File file = disk.openBlocks(path)) {
             complete = fillNew(file, isFilled ? 0 : bytes - Disk.BLOCK_BYTES, bytes);
@@ -363,7 +362,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         return complete ? new Spare(path, bytes, isFilled) : null;
     }
 
-    private boolean mayStayUnfilled() {
+    private boolean mayBeSparse() {
         synchronized (this) {
             if (!areWritesLarge) {
                 return false;
@@ -374,11 +373,11 @@ public final class SegmentPreallocator implements AutoCloseable {
 
     /** @return false if the log was closed in the meantime */
     private boolean fillNew(Disk.File file, long from, long bytes) throws IOException {
-        for (long at = from; at < bytes; at += PIECE_BYTES) {
+        for (long at = from; at < bytes; at += CHUNK_BYTES) {
             if (isClosed()) {
                 return false;
             }
-            file.write(ZEROS.slice(0, (int) Math.min(PIECE_BYTES, bytes - at)), at);
+            file.write(ZEROS.slice(0, (int) Math.min(CHUNK_BYTES, bytes - at)), at);
         }
         file.sync();
         return !isClosed();

@@ -16,10 +16,10 @@ final class SegmentSpace {
     private final SegmentPreallocator spares;
 
     /** The offset up to which space is allocated. After a start, only the written part is known to be. */
-    private long filledUpTo;
+    private long allocatedUpTo;
 
     /** Whether the segment is known to have been created sparse, when the disk had plenty of space. */
-    private boolean isUnfilled;
+    private boolean isSparse;
 
     SegmentSpace(SegmentPreallocator spares) {
         this.spares = spares;
@@ -27,16 +27,16 @@ final class SegmentSpace {
 
     /** Switches to a new active segment. */
     void moveTo(SegmentPreallocator.Spare spare) {
-        isUnfilled = !spare.isFilled();
-        filledUpTo = isUnfilled ? 0 : spare.bytes();
+        isSparse = !spare.isFilled();
+        allocatedUpTo = isSparse ? 0 : spare.bytes();
     }
 
-    void isFilled(long bytes) {
-        filledUpTo = bytes;
+    void markPreallocated(long bytes) {
+        allocatedUpTo = bytes;
     }
 
-    boolean isUnfilled() {
-        return isUnfilled;
+    boolean isSparse() {
+        return isSparse;
     }
 
     /**
@@ -48,7 +48,7 @@ final class SegmentSpace {
      * @return the offset up to which the caller may write; below {@code wanted} if the disk is full
      */
     long upTo(Disk.File file, long bytes, long nextBlock, long wanted) throws IOException {
-        if (filledUpTo >= bytes || (isUnfilled && !spares.isDiskSpaceLow())) {
+        if (allocatedUpTo >= bytes || (isSparse && !spares.isDiskSpaceLow())) {
             return bytes;
         }
         return ensure(file, bytes, nextBlock, wanted);
@@ -56,11 +56,11 @@ final class SegmentSpace {
 
     /** Like {@link #upTo}, but allocates the space even if the disk has plenty. */
     long ensure(Disk.File file, long bytes, long nextBlock, long wanted) throws IOException {
-        long from = Math.max(nextBlock, filledUpTo);
+        long from = Math.max(nextBlock, allocatedUpTo);
         if (from < Math.min(bytes, wanted)) {
             long to = Math.min(bytes, SegmentFile.wholeBlocks(Math.max(wanted, from + STEP_BYTES)));
-            filledUpTo = spares.fill(file, from, to);
+            allocatedUpTo = spares.fill(file, from, to);
         }
-        return Math.max(nextBlock, filledUpTo);
+        return Math.max(nextBlock, allocatedUpTo);
     }
 }

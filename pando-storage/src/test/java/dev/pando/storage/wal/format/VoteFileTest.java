@@ -64,7 +64,7 @@ class VoteFileTest {
                 file.renew(LogPosition.NONE);
             }
             try (Disk.File file = disk.open(VOTE)) {
-                assertThat(VoteFile.copies(file, VOTE, 7, Notices.LOGGED).damaged())
+                assertThat(VoteFile.copies(file, VOTE, 7, Notices.LOGGED).corruptBlocks())
                         .isZero();
             }
         }
@@ -121,7 +121,7 @@ class VoteFileTest {
             }
             disk.crash(seed);
             try (Disk.File file = disk.open(VOTE)) {
-                torn += VoteFile.copies(file, VOTE, 7, Notices.LOGGED).damaged();
+                torn += VoteFile.copies(file, VOTE, 7, Notices.LOGGED).corruptBlocks();
             }
             try (VoteFile file = VoteFile.open(disk, VOTE, 7, Notices.LOGGED)) {
                 assertThat(file.state()).isIn(OLDER, NEWER);

@@ -369,7 +369,7 @@ class ChainReconstructorTest {
             }
             Damage.Stored stored = new Damage.Stored(written.files(), entries);
             ByteBuffer block = ByteBuffer.wrap(stored.bytes(stored.active()), 2 * SegmentHeader.BLOCK_BYTES, 64);
-            beginsBlock |= FrameHeader.claimedHeadLength(block.slice(), 0, 64 << 10) > 0;
+            beginsBlock |= FrameHeader.unverifiedHeadLength(block.slice(), 0, 64 << 10) > 0;
             MemoryDisk disk = overwritten(stored, stored.active(), 0, SegmentHeader.BLOCK_BYTES + 100);
             repair(OfflineLogRepair.examine(disk, Damage.DIRECTORY, LogModel.GROUP, large), having(entries));
             isWhole(disk, entries, "a first frame with " + length + " bytes");

@@ -28,7 +28,8 @@ class RepairFrameEncoderTest {
         List<Integer> counts = new ArrayList<>();
         int at = 0;
         while (at < length) {
-            assertThat(FrameHeader.claimedHeadLength(frames, at, length - at)).isPositive();
+            assertThat(FrameHeader.unverifiedHeadLength(frames, at, length - at))
+                    .isPositive();
             FrameHeader header = Objects.requireNonNull(FrameHeader.decode(frames, at, KEY, 4096L + at));
             counts.add(header.count());
             at += (int) header.alignedLength();
