@@ -5,7 +5,9 @@ import dev.pando.core.entry.InvalidEntryException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.UnknownEntryException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A frame read from a segment, with its header verified. Valid until its cursor advances; the entries that it returns
@@ -25,7 +27,6 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
         return offset + header.alignedLength();
     }
 
-    /** Returns all entries of the frame. */
     public List<LogEntry> entries() throws BadFrameException {
         return entries(header.firstIndex(), header.lastIndexAfter());
     }
@@ -50,6 +51,23 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
             used += entry.length();
         }
         return entries.build();
+    }
+
+    /** Like {@link #entries(long, long)}, but reports and omits the entries that cannot be read. */
+    public List<LogEntry> intactEntries(long from, long to, Consumer<BadFrameException> onUnreadable) {
+        try {
+            return entries(from, to);
+        } catch (BadFrameException first) {
+            List<LogEntry> intact = new ArrayList<>();
+            for (long index = from; index <= to; index++) {
+                try {
+                    intact.addAll(entries(index, index));
+                } catch (BadFrameException e) {
+                    onUnreadable.accept(e);
+                }
+            }
+            return intact;
+        }
     }
 
     /** Returns the position after records {@code first} to {@code end - 1}, given the position of the first. */
@@ -80,11 +98,11 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
         } catch (InvalidEntryException e) {
             throw new BadFrameException(offset + position, index, String.valueOf(e.getMessage()));
         }
-        boolean right = entry.length() == length
+        boolean matches = entry.length() == length
                 && entry.crc() == FrameHeader.recordCrc(window, at, i)
                 && entry.index() == index
                 && entry.term() == header.term();
-        if (!right) {
+        if (!matches) {
             throw new BadFrameException(
                     offset + position, index, "the record does not match the frame's directory: " + entry + ".");
         }

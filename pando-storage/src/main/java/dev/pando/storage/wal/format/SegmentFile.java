@@ -22,7 +22,7 @@ public final class SegmentFile implements Disk.File {
     /** The placeholder byte. Differs from zero, which ends the log, and from the start of a frame. */
     private static final byte PLACEHOLDER = (byte) 0xeb;
 
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
 
     private final Disk.File file;
     private final Path path;
@@ -51,7 +51,7 @@ public final class SegmentFile implements Disk.File {
     }
 
     /** Like {@link #toCheck}, but unreadable blocks read as placeholder bytes. */
-    public static SegmentFile toExamine(Disk disk, Path path) throws IOException {
+    public static SegmentFile toScan(Disk disk, Path path) throws IOException {
         return new SegmentFile(disk.openToCheck(path), path, true, 0);
     }
 
@@ -100,15 +100,20 @@ public final class SegmentFile implements Disk.File {
     private void readBlocks(ByteBuffer target, long position) throws IOException {
         long end = Math.min(file.size(), position + target.remaining());
         for (long at = position; at < end; at = endOfBlock(at)) {
-            byte[] piece = new byte[(int) (Math.min(end, endOfBlock(at)) - at)];
+            byte[] chunk = new byte[(int) (Math.min(end, endOfBlock(at)) - at)];
             if (isReadable(at)) {
-                file.read(ByteBuffer.wrap(piece), at);
+                file.read(ByteBuffer.wrap(chunk), at);
             } else {
-                Arrays.fill(piece, PLACEHOLDER);
+                Arrays.fill(chunk, PLACEHOLDER);
                 unreadableBlocks.add(at / Disk.BLOCK_BYTES * Disk.BLOCK_BYTES);
             }
-            target.put(piece);
+            target.put(chunk);
         }
+    }
+
+    /** Rounds up to a multiple of the block size. */
+    public static long wholeBlocks(long bytes) {
+        return (bytes + Disk.BLOCK_BYTES - 1) & -Disk.BLOCK_BYTES;
     }
 
     private static long endOfBlock(long at) {
@@ -139,11 +144,11 @@ public final class SegmentFile implements Disk.File {
                 return true;
             }
         }
-        return isPlaceholder(file, from);
+        return isPlaceholder(from);
     }
 
     /** Returns whether a frame offset holds placeholder bytes, which means that the frame has not been repaired yet. */
-    public static boolean isPlaceholder(Disk.File file, long at) throws IOException {
+    private boolean isPlaceholder(long at) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(FrameHeader.ALIGNMENT);
         file.read(first, at);
         boolean isPlaceholder = !first.hasRemaining();
@@ -153,11 +158,26 @@ public final class SegmentFile implements Disk.File {
         return isPlaceholder;
     }
 
+    /** Returns the offset after the last non-zero byte in a range; {@code from} if the range holds only zeros. */
+    public long nonZeroEnd(long from, long to) throws IOException {
+        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, to - from));
+        long end = from;
+        for (long at = from; at < to && chunk.limit() > 0; at += chunk.limit()) {
+            read(chunk.clear().limit((int) Math.min(chunk.capacity(), to - at)), at);
+            int used = chunk.flip().limit();
+            while (used > 0 && chunk.get(used - 1) == 0) {
+                used--;
+            }
+            end = used > 0 ? at + used : end;
+        }
+        return end;
+    }
+
     /** Writes data. An unreadable block can only be written as a whole, so a repair pads it with placeholder bytes. */
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
         if (position > file.size()) {
-            fillUpTo(position);
+            writeZeros(file, file.size(), position);
         }
         long first = position / Disk.BLOCK_BYTES * Disk.BLOCK_BYTES;
         long end = position + source.remaining();
@@ -199,28 +219,28 @@ public final class SegmentFile implements Disk.File {
     /**
      * Rewrites and fsyncs a range. After a failed fsync, the data may exist only in the page cache, marked as clean.
      */
-    public void writeAgain(long from, long to) throws IOException {
+    public void rewrite(long from, long to) throws IOException {
         for (long at = from; at < to; at = endOfBlock(at)) {
             if (isReadable(at)) {
-                ByteBuffer piece = ByteBuffer.allocate((int) (Math.min(to, endOfBlock(at)) - at));
-                file.read(piece, at);
-                file.write(piece.flip(), at);
+                ByteBuffer chunk = ByteBuffer.allocate((int) (Math.min(to, endOfBlock(at)) - at));
+                file.read(chunk, at);
+                file.write(chunk.flip(), at);
             }
         }
         file.sync();
     }
 
     /** Durably extends a truncated file to its original size. */
-    public void lengthen() throws IOException {
+    public void restoreSize() throws IOException {
         if (isTruncated()) {
-            fillUpTo(bytes);
+            writeZeros(file, file.size(), bytes);
             file.sync();
         }
     }
 
-    private void fillUpTo(long end) throws IOException {
-        for (long at = file.size(); at < end; at += PIECE_BYTES) {
-            file.write(ByteBuffer.allocate((int) Math.min(PIECE_BYTES, end - at)), at);
+    public static void writeZeros(Disk.File file, long from, long end) throws IOException {
+        for (long at = from; at < end; at += CHUNK_BYTES) {
+            file.write(ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, end - at)), at);
         }
     }
 

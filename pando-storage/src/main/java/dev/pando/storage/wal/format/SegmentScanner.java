@@ -11,16 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Scans and verifies a segment's frames from the start, up to the first invalid frame or the limit. */
+/**
+ * Scans and verifies a segment's frames from the start, up to the first invalid frame or the limit. Not thread-safe.
+ */
 public final class SegmentScanner {
-    private static final int WINDOW_BYTES = 1 << 20;
 
     private final FrameCursor cursor;
     private final SegmentIndex index;
     private final LastBlock lastBlock = new LastBlock();
     private final List<Extent> repairFrames = new ArrayList<>();
     private final long limit;
-    private LogEnd end;
     private int lastCrc;
     private long commitIndex;
     private long voteVersion;
@@ -29,73 +29,23 @@ public final class SegmentScanner {
     /** The first entry found that a newer version wrote; null if there is none, or it was later truncated. */
     private @Nullable BadFrameException newer;
 
+    /** The byte range of a frame. */
+    private record Extent(long offset, long end) {}
+
     /** @param limit the file offset at which reading stops */
-    public SegmentScanner(Disk.File file, SegmentHeader header, long firstFrame, int headerCrc, long limit) {
-        this(file, header, firstFrame, headerCrc, limit, WINDOW_BYTES);
+    public SegmentScanner(Disk.File file, SegmentHeader.Found found, long limit) {
+        this(file, found, limit, FrameCursor.WINDOW_BYTES);
     }
 
     /** @param windowBytes how much to read at once */
-    public SegmentScanner(
-            Disk.File file, SegmentHeader header, long firstFrame, int headerCrc, long limit, int windowBytes) {
+    public SegmentScanner(Disk.File file, SegmentHeader.Found found, long limit, int windowBytes) {
+        SegmentHeader header = found.header();
         this.limit = limit;
-        this.cursor = new FrameCursor(file, header.key(), firstFrame, limit, windowBytes);
-        this.index = new SegmentIndex(header.before(), firstFrame);
-        this.end = header.before();
-        this.lastCrc = headerCrc;
+        this.cursor = new FrameCursor(file, header.key(), found.length(), limit, windowBytes);
+        this.index = new SegmentIndex(header.before(), found.length());
+        this.lastCrc = found.crc();
         this.commitIndex = header.commitIndex();
-        this.durableUpTo = firstFrame;
-    }
-
-    /**
-     * The result of a scan.
-     *
-     * @param index the index of the valid frames
-     * @param lastCrc the checksum of the last valid frame, or of the header
-     * @param commitIndex the highest commit index recorded in the segment
-     * @param voteVersion the highest vote file version recorded in a frame; 0 for none
-     * @param durableUpTo the offset below which everything is known to have been fsynced
-     * @param lastBlock the content of the block in which the last valid frame ends
-     * @param repairFrames the extents of the repair frames
-     * @param problem why the scan stopped; null if it reached the limit
-     */
-    public record Result(
-            SegmentIndex index,
-            int lastCrc,
-            long commitIndex,
-            long voteVersion,
-            long durableUpTo,
-            LastBlock lastBlock,
-            List<Extent> repairFrames,
-            @Nullable BadFrameException problem) {
-
-        /** Maps a former frame boundary to the start of the repair frame that now covers it, if any. */
-        public long startOfFrame(long offset) {
-            for (Extent extent : repairFrames) {
-                if (extent.offset() < offset && offset < extent.end()) {
-                    return extent.offset();
-                }
-            }
-            return offset;
-        }
-    }
-
-    /** The byte range of a frame. */
-    record Extent(long offset, long end) {}
-
-    /** @param limit the file offset at which reading stops */
-    public static Result scan(Disk.File file, SegmentHeader header, long firstFrame, int headerCrc, long limit)
-            throws IOException {
-        SegmentScanner scan = new SegmentScanner(file, header, firstFrame, headerCrc, limit);
-        BadFrameException problem = scan.run();
-        return new Result(
-                scan.index,
-                scan.lastCrc,
-                scan.commitIndex,
-                scan.voteVersion,
-                scan.durableUpTo,
-                scan.lastBlock,
-                List.copyOf(scan.repairFrames),
-                problem);
+        this.durableUpTo = found.length();
     }
 
     /**
@@ -128,16 +78,15 @@ public final class SegmentScanner {
     /**
      * Skips a corrupt range, indexing it as if it were one frame.
      *
-     * @param standIn the header that such a frame would have
+     * @param syntheticHeader the header that such a frame would have
      * @param crc the checksum that the next frame chains to
      * @param after the end of the log after the range
      * @param configurationIndexes the indexes of the readable configuration entries in the range
      */
-    public void skip(FrameHeader standIn, int crc, LogEnd after, List<Long> configurationIndexes) {
+    public void skip(FrameHeader syntheticHeader, int crc, LogEnd after, List<Long> configurationIndexes) {
         index.startPoint();
-        index.apply(standIn, index.endOffset(), after, configurationIndexes);
+        index.apply(syntheticHeader, index.endOffset(), after, configurationIndexes);
         index.startPoint();
-        end = after;
         lastCrc = crc;
         cursor.moveTo(index.endOffset());
     }
@@ -162,6 +111,26 @@ public final class SegmentScanner {
         return commitIndex;
     }
 
+    /** Returns the offset below which the frames' sync marks show that everything was fsynced. */
+    public long durableUpTo() {
+        return durableUpTo;
+    }
+
+    /** Returns the content of the block in which the last valid frame ends. */
+    public LastBlock lastBlock() {
+        return lastBlock;
+    }
+
+    /** Maps a former frame boundary to the start of the repair frame that now covers it, if any. */
+    public long startOfFrame(long offset) {
+        for (Extent extent : repairFrames) {
+            if (extent.offset() < offset && offset < extent.end()) {
+                return extent.offset();
+            }
+        }
+        return offset;
+    }
+
     private void take(Frame frame) throws BadFrameException {
         FrameHeader header = frame.header();
         checkFollows(frame);
@@ -171,7 +140,6 @@ public final class SegmentScanner {
         List<LogEntry> entries = knownEntries(frame);
         LogEnd after = endAfter(header, entries);
         index.apply(header, frame.offset(), after, configurationsIn(entries));
-        end = after;
         lastCrc = frame.crc();
         commitIndex = Math.max(commitIndex, header.commitIndex());
         voteVersion = Math.max(voteVersion, header.voteVersion());
@@ -184,23 +152,14 @@ public final class SegmentScanner {
 
     /** Returns the frame's entries, except those written by a newer version, and remembers the first of those. */
     private List<LogEntry> knownEntries(Frame frame) throws BadFrameException {
-        try {
-            return frame.entries();
-        } catch (BadFrameException e) {
+        List<BadFrameException> unreadable = new ArrayList<>();
+        List<LogEntry> known =
+                frame.intactEntries(frame.header().firstIndex(), frame.header().lastIndexAfter(), unreadable::add);
+        for (BadFrameException e : unreadable) {
             if (!e.isNewer()) {
                 throw e;
             }
             newer = newer == null ? e : newer;
-        }
-        List<LogEntry> known = new ArrayList<>();
-        for (long index = frame.header().firstIndex(); index <= frame.header().lastIndexAfter(); index++) {
-            try {
-                known.addAll(frame.entries(index, index));
-            } catch (BadFrameException e) {
-                if (!e.isNewer()) {
-                    throw e;
-                }
-            }
         }
         return known;
     }
@@ -208,7 +167,7 @@ public final class SegmentScanner {
     private static LogEnd endAfter(FrameHeader header, List<LogEntry> known) {
         LogEntry last = known.isEmpty() ? null : known.get(known.size() - 1);
         if (last != null && last.index() == header.lastIndexAfter()) {
-            return endOf(last);
+            return LogEnd.of(last);
         }
         return header.count() == 0
                 ? header.before()
@@ -220,13 +179,15 @@ public final class SegmentScanner {
 
     private void checkFollows(Frame frame) throws BadFrameException {
         FrameHeader header = frame.header();
+        LogEnd end = index.end();
         if (header.previousCrc() != lastCrc) {
             throw new BadFrameException(frame.offset(), 0, "the frame does not chain to the previous frame.");
         }
         boolean fits =
                 switch (header.type()) {
                     case ENTRIES -> header.count() > 0 && header.firstIndex() == end.index() + 1;
-                    case CUT -> header.count() == 0 && header.firstIndex() >= 1 && header.firstIndex() <= end.index();
+                    case TRUNCATE ->
+                        header.count() == 0 && header.firstIndex() >= 1 && header.firstIndex() <= end.index();
                     case MENDED -> header.firstIndex() >= 1 && header.firstIndex() <= end.index() + 1;
                 };
         boolean commits = header.commitIndex() <= header.lastIndexAfter();
@@ -246,9 +207,5 @@ public final class SegmentScanner {
             }
         }
         return indexes.isEmpty() ? List.of() : indexes;
-    }
-
-    public static LogEnd endOf(LogEntry entry) {
-        return new LogEnd(entry.index(), entry.term(), entry.timeMs());
     }
 }

@@ -15,7 +15,7 @@ import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentScanner;
-import dev.pando.storage.wal.recovery.TailScan;
+import dev.pando.storage.wal.recovery.TailClassifier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,10 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Scans a whole segment, skipping over corrupt ranges and recording which entries each one lacks. Changes nothing on
- * disk.
+ * disk. Runs on the caller's thread.
  */
-public final class CorruptionScanner {
-    private static final int WINDOW_BYTES = 1 << 20;
+final class CorruptionScanner {
 
     private final Disk.File file;
     private final SegmentHeader header;
@@ -41,8 +40,8 @@ public final class CorruptionScanner {
         this.file = file;
         this.header = found.header();
         this.limit = limit;
-        this.scan = new SegmentScanner(file, header, found.length(), found.crc(), limit);
-        this.finder = new FrameCursor(file, header.key(), found.length(), limit, WINDOW_BYTES);
+        this.scan = new SegmentScanner(file, found, limit);
+        this.finder = new FrameCursor(file, header.key(), found.length(), limit);
     }
 
     /**
@@ -54,8 +53,7 @@ public final class CorruptionScanner {
      * @param commitIndex the highest commit index recorded in the header or a valid frame
      * @param lastCrc the checksum that a following frame or segment chains to
      */
-    public record Result(
-            SegmentIndex index, List<CorruptRange> ranges, long voteVersion, long commitIndex, int lastCrc) {}
+    record Result(SegmentIndex index, List<CorruptRange> ranges, long voteVersion, long commitIndex, int lastCrc) {}
 
     /**
      * Scans a sealed segment.
@@ -70,13 +68,7 @@ public final class CorruptionScanner {
             scanner.skipCorruption(segment.lastCrc(), next.before());
         }
         scanner.extendOverTruncatedEntries(segment.lastCrc(), next.before());
-        if (scanner.scan.lastCrc() != segment.lastCrc()) {
-            throw new CorruptLogException(
-                    segment.path(),
-                    segment.end(),
-                    0,
-                    "the segment's last frame does not match the checksum recorded in the next" + " segment's header.");
-        }
+        segment.checkLastCrc(scanner.scan.lastCrc());
         return scanner.result();
     }
 
@@ -88,29 +80,28 @@ public final class CorruptionScanner {
     static Result ofNewest(SegmentFile file, SegmentHeader.Found found, long durableUpTo) throws IOException {
         long size = found.header().segmentBytes();
         CorruptionScanner scanner = new CorruptionScanner(file, found, size);
+        TailClassifier classifier = new TailClassifier(file, found.header().key(), size, durableUpTo);
         boolean endsInCorruption = false;
         while (!endsInCorruption && scanner.scan.run() != null) {
-            long at = scanner.position();
-            long nonZeroEnd = TailScan.nonZeroEnd(file, at, size);
-            boolean isLost = file.isLost(at, nonZeroEnd);
-            boolean isMarked = at < durableUpTo
-                    || TailScan.findFrameWrittenAfterSync(file, found.header().key(), at, nonZeroEnd) != null;
-            if (isLost && !isMarked && scanner.isUnused()) {
+            long nonZeroEnd = classifier.nonZeroEnd(scanner.position());
+            TailClassifier.Kind kind = classifier.classify(scanner.position()).kind();
+            if (kind == TailClassifier.Kind.TORN) {
+                break;
+            }
+            if (kind == TailClassifier.Kind.UNREADABLE && scanner.isUnused()) {
                 scanner.skip(
                         Math.min(size, FrameHeader.align(nonZeroEnd)),
                         scanner.scan.lastCrc() + 1,
                         scanner.scan.index().end());
-                continue;
+            } else {
+                endsInCorruption = !scanner.skipCorruption(durableUpTo, nonZeroEnd);
             }
-            if (!isMarked && !isLost) { // a torn write, not corruption
-                break;
-            }
-            endsInCorruption = !scanner.skipCorruption(durableUpTo, nonZeroEnd);
         }
         scanner.extendOverTruncatedEntries(
                 scanner.scan.lastCrc(), scanner.scan.index().end());
-        if (endsInCorruption) {
-            scanner.endsInCorruption(durableUpTo);
+        if (endsInCorruption) { // how far this member had acknowledged entries is then unknown
+            long end = Math.max(scanner.position(), durableUpTo);
+            scanner.ranges.add(scanner.lostUpTo(end, 0, new LogEnd(LogRepair.UNKNOWN, 0, 0)));
         }
         return scanner.result();
     }
@@ -137,18 +128,6 @@ public final class CorruptionScanner {
         return skipCorruptRecords() || skipCorruptFrames() || skipCorruptLastFrame(durableUpTo, nonZeroEnd);
     }
 
-    /** Records a corrupt end of the log. How far this member had acknowledged entries is then unknown. */
-    private void endsInCorruption(long durableUpTo) {
-        ranges.add(new CorruptRange.LostFrames(
-                position(),
-                Math.max(position(), durableUpTo),
-                scan.lastCrc(),
-                0,
-                scan.index().end(),
-                scan.index().runs().toList(),
-                new LogEnd(LogRepair.UNKNOWN, 0, 0)));
-    }
-
     /** Skips corruption in a sealed segment, up to the next valid frame or to the end that the next segment records. */
     private void skipCorruption(int lastCrc, LogEnd after) throws IOException {
         if (!skipCorruptRecords() && !skipCorruptFrames()) {
@@ -164,14 +143,8 @@ public final class CorruptionScanner {
         }
         int known = ranges.size();
         FrameHeader head = frame.header();
-        CorruptRange.LostFrames whole = new CorruptRange.LostFrames(
-                frame.offset(),
-                frame.end(),
-                scan.lastCrc(),
-                frame.crc(),
-                scan.index().end(),
-                scan.index().runs().toList(),
-                new LogEnd(head.lastIndexAfter(), head.term(), 0));
+        CorruptRange.LostFrames whole =
+                lostUpTo(frame.end(), frame.crc(), new LogEnd(head.lastIndexAfter(), head.term(), 0));
         List<LogEntry> readable = new ArrayList<>();
         long at = frame.offset() + head.headLength();
         for (int i = 0; i < head.count(); i++) {
@@ -216,7 +189,8 @@ public final class CorruptionScanner {
             return false;
         }
         FrameHeader head = next.header();
-        if (head.type() == FrameType.CUT) { // the entries that it truncated are unknown, so include it in the range
+        if (head.type()
+                == FrameType.TRUNCATE) { // the entries that it truncated are unknown, so include it in the range
             skip(next.end(), next.crc(), head.before());
         } else {
             skip(next.offset(), head.previousCrc(), head.before());
@@ -231,12 +205,12 @@ public final class CorruptionScanner {
         file.read(ByteBuffer.wrap(bytes), position());
         List<LogEntry> entries = FrameReconstructor.entries(
                 bytes, header.key().group(), scan.index().end().index() + 1);
-        long frameEnd = position() + (entries.isEmpty() ? 0 : FrameReconstructor.length(entries));
+        long frameEnd = position() + (entries.isEmpty() ? 0 : FrameHeader.align(FrameHeader.lengthOf(entries)));
         if (frameEnd < durableUpTo || entries.isEmpty()) {
             return false;
         }
         LogEntry last = entries.get(entries.size() - 1);
-        skip(frameEnd, scan.lastCrc() ^ last.crc(), SegmentScanner.endOf(last)); // nothing chains to it yet
+        skip(frameEnd, scan.lastCrc() ^ last.crc(), LogEnd.of(last)); // nothing chains to it yet
         return true;
     }
 
@@ -279,7 +253,7 @@ public final class CorruptionScanner {
             Frame frame = Objects.requireNonNull(finder.tryHead(), "the frame was readable earlier");
             FrameHeader head = frame.header();
             if (head.firstIndex() <= range.lastIndex()) {
-                return head.type() == FrameType.CUT
+                return head.type() == FrameType.TRUNCATE
                         ? range.frames().upTo(frame.end(), frame.crc(), head.before())
                         : range.frames().upTo(frame.offset(), head.previousCrc(), head.before());
             }
@@ -298,15 +272,21 @@ public final class CorruptionScanner {
     }
 
     private void skip(long endOffset, int nextCrc, LogEnd after) {
-        CorruptRange.LostFrames range = new CorruptRange.LostFrames(
+        CorruptRange.LostFrames range = lostUpTo(endOffset, nextCrc, after);
+        ranges.add(range);
+        scan.skip(RepairFrameEncoder.syntheticHeader(range, header.firstIndex()), nextCrc, after, List.of());
+    }
+
+    /** Describes the frames from the current position onwards as lost. */
+    private CorruptRange.LostFrames lostUpTo(long endOffset, int nextCrc, LogEnd after) {
+        SegmentIndex index = scan.index();
+        return new CorruptRange.LostFrames(
                 position(),
                 endOffset,
                 scan.lastCrc(),
                 nextCrc,
-                scan.index().end(),
-                scan.index().runs().toList(),
+                index.end(),
+                index.runs().toList(),
                 after);
-        ranges.add(range);
-        scan.skip(RepairFrameEncoder.standIn(range, header.firstIndex()), nextCrc, after, List.of());
     }
 }

@@ -2,9 +2,9 @@ package dev.pando.storage.wal.repair;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
-import dev.pando.storage.Notices;
 import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.segment.LogDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,11 +26,6 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
         LOST
     }
 
-    /** Rounds a size up to whole blocks. */
-    static long inBlocks(long bytes) {
-        return (bytes + Disk.BLOCK_BYTES - 1) & -Disk.BLOCK_BYTES;
-    }
-
     SegmentHeader header() {
         return found.header();
     }
@@ -48,7 +43,7 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
 
     /** Returns this segment, enlarged if necessary to the end offset that its successor records. */
     SalvagedSegment reaching(long end) {
-        return end <= header().segmentBytes() ? this : withHeader(header().withBytes(inBlocks(end)));
+        return end <= header().segmentBytes() ? this : withHeader(header().withBytes(SegmentFile.wholeBlocks(end)));
     }
 
     /** Returns a copy with another header. Keeps the checksum, because frames may chain to it. */
@@ -59,7 +54,6 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
                 state == State.LOST ? State.LOST : State.WITHOUT_HEADER);
     }
 
-    /** Returns a copy with another predecessor. */
     SalvagedSegment withPredecessor(SegmentHeader.Predecessor predecessor) {
         SegmentHeader header = header();
         return withHeader(new SegmentHeader(
@@ -78,15 +72,15 @@ record SalvagedSegment(Path path, SegmentHeader.Found found, State state) {
      * @param configuration the latest configuration before the segment
      * @param unreadableBlocks the blocks that were unreadable during the scan
      */
-    void restore(Disk disk, @Nullable LogEntry configuration, List<Long> unreadableBlocks, Notices notices)
+    void restore(LogDirectory directory, @Nullable LogEntry configuration, List<Long> unreadableBlocks)
             throws IOException {
-        try (SegmentFile file = open(disk)) {
-            file.lengthen();
+        try (SegmentFile file = open(directory.disk())) {
+            file.restoreSize();
             file.overwriteUnreadable(unreadableBlocks);
         }
         if (state == State.WITHOUT_HEADER) {
-            withHeader(header().withConfiguration(configuration)).writeHeader(disk);
-            notices.info("{}: repaired the corrupt segment header.", path);
+            withHeader(header().withConfiguration(configuration)).writeHeader(directory.disk());
+            directory.notices().info("{}: repaired the corrupt segment header.", path);
         }
     }
 

@@ -8,7 +8,6 @@ import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.IndexFile;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentFile;
-import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentScanner;
 import java.io.IOException;
@@ -33,9 +32,9 @@ public final class SealedSegmentCache implements AutoCloseable {
      * An open segment.
      *
      * @param file the open file, which the caller must release
-     * @param isWhole whether the segment is intact; if not, the index may point to replaced or corrupt entries
+     * @param isIntact whether the segment is intact; if not, the index may point to replaced or corrupt entries
      */
-    record Open(RefCountedFile file, SegmentIndex index, boolean isWhole) {}
+    record Open(RefCountedFile file, SegmentIndex index, boolean isIntact) {}
 
     public SealedSegmentCache(Disk disk, Notices notices) {
         this.disk = disk;
@@ -79,9 +78,9 @@ public final class SealedSegmentCache implements AutoCloseable {
     private void evict() throws IOException {
         Iterator<Open> eldest = open.values().iterator();
         while (open.size() > KEPT_OPEN) {
-            Open leaving = eldest.next();
+            Open evicted = eldest.next();
             eldest.remove();
-            leaving.file().release();
+            evicted.file().release();
         }
     }
 
@@ -93,34 +92,34 @@ public final class SealedSegmentCache implements AutoCloseable {
     /**
      * Installs the index from a corruption scan, so that the segment's intact entries stay readable.
      *
-     * @param isWhole whether the segment is intact; if not, no index file is written, so that the next start can find
+     * @param isIntact whether the segment is intact; if not, no index file is written, so that the next start can find
      *     the corruption
      */
-    public synchronized void install(SealedSegment segment, SegmentIndex index, boolean isWhole) throws IOException {
-        forget(segment);
+    public synchronized void install(SealedSegment segment, SegmentIndex index, boolean isIntact) throws IOException {
+        invalidate(segment);
         if (closed) {
             return;
         }
-        if (isWhole) {
+        if (isIntact) {
             writeIndexFile(disk, segment, index, notices);
         }
         RefCountedFile file = new RefCountedFile(SegmentFile.open(disk, segment.path()));
-        open.put(segment.sequence(), new Open(file, index, isWhole));
+        open.put(segment.sequence(), new Open(file, index, isIntact));
         evict();
     }
 
     /** Evicts a segment that was removed from the log. */
-    public synchronized void forget(SealedSegment segment) throws IOException {
-        Open leaving = open.remove(segment.sequence());
-        if (leaving != null) {
-            leaving.file().release();
+    public synchronized void invalidate(SealedSegment segment) throws IOException {
+        Open evicted = open.remove(segment.sequence());
+        if (evicted != null) {
+            evicted.file().release();
         }
     }
 
     @Override
     public synchronized void close() throws IOException {
-        for (Open leaving : open.values()) {
-            leaving.file().release();
+        for (Open evicted : open.values()) {
+            evicted.file().release();
         }
         open.clear();
         closed = true;
@@ -132,26 +131,17 @@ public final class SealedSegmentCache implements AutoCloseable {
      * @throws CorruptLogException if any part of the segment is corrupt
      */
     public static SegmentIndex rebuild(Disk.File file, SealedSegment segment) throws IOException {
-        SegmentHeader.Found found =
-                SegmentHeader.read(file, segment.path(), segment.key().group(), segment.sequence());
-        SegmentScanner.Result result =
-                SegmentScanner.scan(file, found.header(), found.length(), found.crc(), segment.end());
-        BadFrameException problem = result.problem();
+        SegmentScanner scan = new SegmentScanner(file, segment.readHeader(file), segment.end());
+        BadFrameException problem = scan.run();
         if (problem != null) {
             throw new CorruptLogException(
                     segment.path(),
                     problem.offset(),
-                    problem.index() > 0 ? problem.index() : result.index().end().index() + 1,
+                    problem.index() > 0 ? problem.index() : scan.index().end().index() + 1,
                     "in a sealed segment, " + problem.what());
         }
-        if (result.lastCrc() != segment.lastCrc()) {
-            throw new CorruptLogException(
-                    segment.path(),
-                    segment.end(),
-                    0,
-                    "the segment's last frame does not match the checksum recorded in the next" + " segment's header.");
-        }
-        return result.index();
+        segment.checkLastCrc(scan.lastCrc());
+        return scan.index();
     }
 
     /** Writes an index file. A failure is harmless, because the index is rebuilt when needed. */

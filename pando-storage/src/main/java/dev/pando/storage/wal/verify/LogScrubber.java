@@ -8,7 +8,6 @@ import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentFile;
-import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentScanner;
 import dev.pando.storage.wal.segment.SegmentChain;
 import java.io.IOException;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Verifies the sealed segments and then the snapshot. Skips files that are deleted in the meantime. Not thread-safe.
  */
 public final class LogScrubber implements Scrub {
-    private static final int PIECE_BYTES = 256 << 10;
+    private static final int CHUNK_BYTES = 256 << 10;
 
     private final Disk disk;
     private final SegmentChain chain;
@@ -113,10 +112,7 @@ public final class LogScrubber implements Scrub {
             this.segment = segment;
             this.file = SegmentFile.toCheck(disk, segment.path());
             try {
-                SegmentHeader.Found found =
-                        SegmentHeader.read(file, segment.path(), segment.key().group(), segment.sequence());
-                this.scan = new SegmentScanner(
-                        file, found.header(), found.length(), found.crc(), segment.end(), PIECE_BYTES);
+                this.scan = new SegmentScanner(file, segment.readHeader(file), segment.end(), CHUNK_BYTES);
             } catch (IOException | RuntimeException e) {
                 file.close();
                 throw e;
@@ -127,7 +123,7 @@ public final class LogScrubber implements Scrub {
         public long verifyNext() throws IOException {
             try {
                 long from = scan.index().endOffset();
-                check(scan.run(from + PIECE_BYTES));
+                check(scan.run(from + CHUNK_BYTES));
                 return scan.index().endOffset() - from;
             } catch (CorruptLogException e) {
                 if (!chain.contains(segment)) {
@@ -172,7 +168,7 @@ public final class LogScrubber implements Scrub {
         public long verifyNext() throws IOException {
             long bytes = 0;
             int more = 0;
-            while (bytes < PIECE_BYTES && more >= 0 && Objects.equals(snapshots.current(), reader.snapshot())) {
+            while (bytes < CHUNK_BYTES && more >= 0 && Objects.equals(snapshots.current(), reader.snapshot())) {
                 more = reader.read(content.clear());
                 bytes += Math.max(0, more);
             }

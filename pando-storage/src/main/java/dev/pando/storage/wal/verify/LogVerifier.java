@@ -1,5 +1,6 @@
 package dev.pando.storage.wal.verify;
 
+import dev.pando.core.HardState;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
 import dev.pando.storage.Finding;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies every byte of a stopped member's log and vote file. Unlike start-up recovery, it reads every segment in
- * full, continues past corruption, and changes nothing.
+ * full, continues past corruption, and changes nothing. Not thread-safe.
  */
 public final class LogVerifier {
     private final Disk disk;
@@ -75,21 +76,20 @@ public final class LogVerifier {
             try {
                 VoteFile.Copies copies = VoteFile.copies(file, path, group, Notices.LOGGED);
                 durable = copies.newest().log();
-                String holds = "term " + copies.newest().state().term()
-                        + (copies.newest().state().vote() == null
-                                ? ", no vote"
-                                : ", vote for " + copies.newest().state().vote());
-                List<Finding> findings = copies.damaged() == 0
+                HardState state = copies.newest().state();
+                String contents =
+                        "term " + state.term() + (state.vote() == null ? ", no vote" : ", vote for " + state.vote());
+                List<Finding> findings = copies.corruptBlocks() == 0
                         ? List.of()
                         : List.of(Finding.note(
                                 path,
                                 0,
                                 0,
-                                copies.damaged()
+                                copies.corruptBlocks()
                                         + " of the 4 copies of the term and vote are corrupt, because of a crash"
                                         + " during a write or a disk fault; the member overwrites them as it"
                                         + " runs."));
-                files.add(new SurveyedFile(path, size, holds, findings));
+                files.add(new SurveyedFile(path, size, contents, findings));
             } catch (StorageException e) {
                 files.add(new SurveyedFile(path, size, "term and vote", List.of(Finding.of(e, path))));
             }
@@ -98,8 +98,8 @@ public final class LogVerifier {
         }
     }
 
-    private static SurveyedFile missing(Path path, String holds, String what) {
-        return new SurveyedFile(path, 0, holds, List.of(Finding.damage(path, 0, 0, what)));
+    private static SurveyedFile missing(Path path, String contents, String what) {
+        return new SurveyedFile(path, 0, contents, List.of(Finding.damage(path, 0, 0, what)));
     }
 
     /** Determines which segments make up the log, from the newest backwards. */
@@ -108,7 +108,7 @@ public final class LogVerifier {
             return;
         }
         SegmentVerifier newest = segments.lastEntry().getValue();
-        newest.isNewest(durable.within(newest.sequence()));
+        newest.markNewest(durable.within(newest.sequence()));
         if (durable.sequence() > newest.sequence()) {
             Path path = SegmentNames.log(log, durable.sequence());
             joins.add(Finding.damage(
@@ -129,10 +129,11 @@ public final class LogVerifier {
 
     /** Returns a segment's predecessor; if its header is corrupt, the previous segment by sequence number. */
     private @Nullable SegmentVerifier before(SegmentVerifier segment) {
+        var lower = segments.lowerEntry(segment.sequence());
+        SegmentVerifier previous = lower == null ? null : lower.getValue();
         SegmentHeader header = segment.header();
         if (header == null) {
-            var lower = segments.lowerEntry(segment.sequence());
-            return lower == null ? null : lower.getValue();
+            return previous;
         }
         long sequence = header.predecessor().sequence();
         SegmentVerifier found = sequence >= segment.sequence() ? null : segments.get(sequence);
@@ -145,8 +146,7 @@ public final class LogVerifier {
                     0,
                     "the file is missing, although %s names it as its predecessor."
                             .formatted(fileName(segment.path()))));
-            var lower = segments.lowerEntry(segment.sequence());
-            return lower == null ? null : lower.getValue();
+            return previous;
         }
         return found;
     }
@@ -157,13 +157,13 @@ public final class LogVerifier {
             return; // already reported
         }
         SegmentHeader.Predecessor known = header.predecessor();
-        segment.isSealedAt(known.end());
+        segment.markSealedAt(known.end());
         if (known.end() != segment.end() || known.crc() != segment.lastCrc()) {
             joins.add(Finding.damage(
                     segment.path(),
                     Math.min(known.end(), segment.end()),
                     Math.min(segment.lastIndex() + 1, header.before().index()),
-                    ("the segment ends at offset %d with entry %d, but it ended at offset %d when %s" + " was created.")
+                    "the segment ends at offset %d with entry %d, but it ended at offset %d when %s was created."
                             .formatted(segment.end(), segment.lastIndex(), known.end(), fileName(next.path()))));
         }
     }
@@ -180,7 +180,7 @@ public final class LogVerifier {
                         segment.path(), 0, 0, "the segment is no longer part of the log; the next start deletes it."));
             }
             joins.stream().filter(join -> join.file().equals(segment.path())).forEach(findings::add);
-            files.add(new SurveyedFile(segment.path(), segment.bytes(), holds(segment, isLive), findings));
+            files.add(new SurveyedFile(segment.path(), segment.bytes(), contents(segment, isLive), findings));
             verifyIndexFile(segment);
         }
         for (Finding join : joins) {
@@ -190,7 +190,7 @@ public final class LogVerifier {
         }
     }
 
-    private String holds(SegmentVerifier segment, boolean isLive) {
+    private String contents(SegmentVerifier segment, boolean isLive) {
         if (!isLive) {
             return "unused data";
         }
@@ -222,9 +222,9 @@ public final class LogVerifier {
         }
         SealedSegment sealed = new SealedSegment(
                 segment.path(), header, header.length(), segment.end(), segment.lastCrc(), segment.lastIndex() + 1);
-        boolean isRight = IndexFile.read(disk, sealed) != null;
+        boolean isValid = IndexFile.read(disk, sealed) != null;
         try (Disk.File file = disk.open(path)) {
-            List<Finding> findings = isRight
+            List<Finding> findings = isValid
                     ? List.of()
                     : List.of(Finding.note(
                             path,
@@ -233,7 +233,7 @@ public final class LogVerifier {
                             IndexFile.isOfUnknownFormat(disk, sealed)
                                     ? "the index file has a format that this version does not support;"
                                             + " it is rebuilt when needed."
-                                    : "the index file does not match its segment; it is rebuilt when" + " needed."));
+                                    : "the index file does not match its segment; it is rebuilt when needed."));
             files.add(new SurveyedFile(path, file.size(), "an index of " + fileName(segment.path()), findings));
         }
     }

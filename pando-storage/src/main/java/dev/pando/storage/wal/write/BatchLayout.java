@@ -3,7 +3,7 @@ package dev.pando.storage.wal.write;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.storage.wal.format.FrameHeader;
-import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentFile;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,9 +16,8 @@ final class BatchLayout {
     private static final long BARE_FRAME_BYTES = FrameHeader.BYTES;
 
     private static final int MAX_RESERVE_BYTES = 64 << 10;
-    private static final int RESERVE_SHARE = 16;
+    private static final int RESERVE_DIVISOR = 16;
 
-    /** One step of the plan. */
     sealed interface Step {}
 
     /** Truncates the active segment's entries from this index onwards. */
@@ -118,7 +117,7 @@ final class BatchLayout {
      * no-ops.
      */
     static long reserveBytes(int segmentBytes) {
-        return Math.min(MAX_RESERVE_BYTES, segmentBytes / RESERVE_SHARE);
+        return Math.min(MAX_RESERVE_BYTES, segmentBytes / RESERVE_DIVISOR);
     }
 
     private void place(Space space) {
@@ -181,8 +180,7 @@ final class BatchLayout {
     /** Moves on to a new segment and returns its minimum size. */
     private long newSegment(long entryBytes) {
         long minBytes = headerBytes + FrameHeader.BYTES + FrameHeader.align(entryBytes) + reserveBytes(segmentBytes);
-        long aligned =
-                (minBytes + SegmentHeader.BLOCK_BYTES - 1) / SegmentHeader.BLOCK_BYTES * SegmentHeader.BLOCK_BYTES;
+        long aligned = SegmentFile.wholeBlocks(minBytes);
         position = headerBytes;
         limit = Math.max(aligned, segmentBytes) - reserveBytes(segmentBytes);
         return aligned;
