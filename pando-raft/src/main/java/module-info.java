@@ -15,8 +15,6 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.client to
             dev.pando.testkit;
-    exports dev.pando.client.connection to
-            dev.pando.testkit;
     exports dev.pando.internal to
             dev.pando.testkit;
     exports dev.pando.runtime.bootstrap to

@@ -11,7 +11,6 @@ import dev.pando.client.append.AppendCompleter;
 import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppender;
 import dev.pando.client.append.PendingLimiter;
-import dev.pando.client.connection.ClientLoop;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.AdminRequests;
@@ -20,6 +19,7 @@ import dev.pando.client.request.MachineQueries;
 import dev.pando.client.request.StatusRequests;
 import dev.pando.client.tail.TailBuffer;
 import dev.pando.client.tail.TailStream;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     /** How long a client's session may be idle before it expires. */
     static final long SESSION_TTL_MS = TimeUnit.MINUTES.toMillis(15);
 
-    private final ClientLoop loop;
+    private final EventLoop loop;
     private final Transport transport;
     private final RandomGenerator random;
     private final KnownAddresses addresses;
@@ -78,7 +78,7 @@ final class ClientEngine implements FailoverConnection.Owner {
      * @param sessionTtlMs how long the session may be idle before it expires, in replicated time
      */
     ClientEngine(
-            ClientLoop loop,
+            EventLoop loop,
             Transport transport,
             RandomGenerator random,
             Executor callbacks,
@@ -105,7 +105,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     CompletableFuture<FailoverConnection.Peer> connect(long timeoutNanos) {
         return call(connected -> {
             connecting = connected;
-            ClientLoop.Timer limit = loop.schedule(
+            EventLoop.Timer limit = loop.schedule(
                     timeoutNanos,
                     () -> endConnecting("No member responded within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
                             + " ms at " + addresses.given() + "."));

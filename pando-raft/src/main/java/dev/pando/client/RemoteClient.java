@@ -21,10 +21,10 @@ import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.append.PendingLimiter;
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.client.connection.LoopThread;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.ThreadEventLoop;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
@@ -64,7 +64,7 @@ public final class RemoteClient implements PandoClient {
 
     private final Transport transport;
     private final KnownAddresses addresses;
-    private final LoopThread loop;
+    private final ThreadEventLoop loop;
     private final CallbackThread callbacks;
     private final PendingLimiter limiter = new PendingLimiter(MAX_PENDING, MAX_PENDING_BYTES);
     private final ClientEngine engine;
@@ -77,10 +77,17 @@ public final class RemoteClient implements PandoClient {
         this.transport = transport;
         this.addresses = addresses;
         String name = "pando-client-" + CLIENT_COUNT.incrementAndGet();
-        this.loop = new LoopThread(name, this::onLoopFailure);
+        this.loop = new ThreadEventLoop(name, RemoteClient::newDaemonThread, this::onLoopFailure);
         this.callbacks = new CallbackThread(name + "-callbacks");
         this.engine =
                 new ClientEngine(loop, transport, random, callbacks, addresses, limiter, ClientEngine.SESSION_TTL_MS);
+    }
+
+    /** Creates a daemon thread, so that an unclosed client does not keep the JVM alive. */
+    private static Thread newDaemonThread(Runnable task) {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        return thread;
     }
 
     /**
@@ -106,7 +113,6 @@ public final class RemoteClient implements PandoClient {
             KnownAddresses addresses, Duration timeout, Transport transport, RandomGenerator random) {
         RemoteClient client = new RemoteClient(addresses, transport, random);
         try {
-            client.loop.start();
             client.maxEntryBytes = client.await(
                             client.engine.connect(TimeUnit.NANOSECONDS.convert(timeout)), "a connection to a member")
                     .maxEntryBytes();
@@ -346,9 +352,8 @@ public final class RemoteClient implements PandoClient {
         }
         limiter.close();
         CompletableFuture<?> ended = engine.close(null);
-        if (!loop.isCurrentThread()) {
-            awaitQuietly(ended);
-            loop.awaitEnd(SHUTDOWN_TIMEOUT_MS);
+        if (Thread.currentThread() != loop.thread()) {
+            awaitShutdown(ended);
         }
         callbacks.close();
         transport.close();
@@ -417,14 +422,17 @@ public final class RemoteClient implements PandoClient {
         return new IllegalStateException("The client failed with an unexpected error.", e.getCause());
     }
 
-    /** Waits for the engine to shut down, which is quick because the engine never blocks. */
-    private static void awaitQuietly(CompletableFuture<?> ended) {
+    /** Waits for the engine to shut down and its thread to end, which is quick because the engine never blocks. */
+    private void awaitShutdown(CompletableFuture<?> ended) {
         try {
-            ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            try {
+                ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.warn("The client did not shut down cleanly.", e);
+            }
+            loop.thread().join(SHUTDOWN_TIMEOUT_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("The client did not shut down cleanly.", e);
         }
     }
 

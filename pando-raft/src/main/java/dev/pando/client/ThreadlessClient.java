@@ -7,8 +7,8 @@ import dev.pando.RaftException;
 import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.append.PendingLimiter;
-import dev.pando.client.connection.ClientLoop;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.Transport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,13 +26,13 @@ public final class ThreadlessClient {
      * @param via member addresses
      * @param random generates the session id, which must be unique among clients
      */
-    public ThreadlessClient(ClientLoop loop, Transport transport, RandomGenerator random, List<String> via) {
+    public ThreadlessClient(EventLoop loop, Transport transport, RandomGenerator random, List<String> via) {
         this(loop, transport, random, via, ClientEngine.SESSION_TTL_MS);
     }
 
     /** @param sessionTtlMs how long the session may be idle before it expires, in replicated time; at least 1 s */
     public ThreadlessClient(
-            ClientLoop loop, Transport transport, RandomGenerator random, List<String> via, long sessionTtlMs) {
+            EventLoop loop, Transport transport, RandomGenerator random, List<String> via, long sessionTtlMs) {
         this.engine = new ClientEngine(
                 loop, transport, random, Runnable::run, new KnownAddresses(via), limiter, sessionTtlMs);
     }

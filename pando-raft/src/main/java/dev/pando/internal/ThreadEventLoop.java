@@ -23,6 +23,9 @@ public final class ThreadEventLoop implements EventLoop {
     /** How many batches a calling thread runs before the loop's own thread takes over. */
     private static final int LENT_TURNS = 4;
 
+    /** More than a century, yet short enough that the difference of two due times does not overflow. */
+    private static final long MAX_DELAY_NANOS = Long.MAX_VALUE / 2;
+
     /** The loop that the current thread belongs to, if any. */
     private static final ThreadLocal<@Nullable ThreadEventLoop> OWN = new ThreadLocal<>();
 
@@ -58,11 +61,17 @@ public final class ThreadEventLoop implements EventLoop {
     /** Set before the first task; afterwards only the runner reads it. */
     private volatile Runnable afterTasks = () -> {};
 
+    /** @param onFailure receives any exception that a task throws; the loop keeps running until it is closed */
     public ThreadEventLoop(String name, ThreadFactory threads, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
         this.thread = threads.newThread(this::run);
         thread.setName(name);
         thread.start();
+    }
+
+    /** Returns the loop's own thread. */
+    public Thread thread() {
+        return thread;
     }
 
     @Override
@@ -126,7 +135,8 @@ public final class ThreadEventLoop implements EventLoop {
     public Timer schedule(long delayNanos, Runnable task) {
         lock.lock();
         try {
-            Scheduled timer = new Scheduled(nanoTime() + Math.max(0, delayNanos), timersMade++, task);
+            long atNanos = nanoTime() + Math.min(Math.max(0, delayNanos), MAX_DELAY_NANOS);
+            Scheduled timer = new Scheduled(atNanos, timersMade++, task);
             if (!closed) {
                 timers.add(timer);
                 if (runner == null) {

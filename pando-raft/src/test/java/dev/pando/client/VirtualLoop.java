@@ -1,10 +1,10 @@
 package dev.pando.client;
 
-import dev.pando.client.connection.ClientLoop;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.testing.ManualScheduler;
 
 /** A loop on virtual time. */
-final class VirtualLoop implements ClientLoop {
+final class VirtualLoop implements EventLoop {
     private final ManualScheduler scheduler;
     private boolean closed;
 
@@ -15,6 +15,21 @@ final class VirtualLoop implements ClientLoop {
     @Override
     public void execute(Runnable task) {
         schedule(0, task);
+    }
+
+    @Override
+    public void admit(long bytes, Runnable task) {
+        execute(task);
+    }
+
+    @Override
+    public void executeHere(Runnable task) {
+        execute(task);
+    }
+
+    @Override
+    public void afterTasks(Runnable hook) {
+        throw new UnsupportedOperationException("This loop runs no batches.");
     }
 
     @Override

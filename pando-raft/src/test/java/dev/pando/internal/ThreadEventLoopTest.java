@@ -54,6 +54,22 @@ final class ThreadEventLoopTest {
     }
 
     @Test
+    void theLongestDelayDoesNotHoldUpAnOverdueTimer() throws InterruptedException {
+        CountDownLatch overdue = new CountDownLatch(1);
+        loop.execute(() -> {
+            loop.schedule(0, overdue::countDown);
+            long scheduledNanos = loop.nanoTime();
+            while (loop.nanoTime() == scheduledNanos) {
+                Thread.onSpinWait();
+            }
+            loop.schedule(Long.MAX_VALUE, () -> done.add("never"));
+        });
+
+        overdue.await();
+        assertThat(done).isEmpty();
+    }
+
+    @Test
     void tasksOfATaskComeAfterThoseThatWaitAlready() {
         loop.execute(() -> {
             loop.execute(() -> {

@@ -2,6 +2,7 @@ package dev.pando.client.connection;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -40,7 +41,7 @@ public final class FailoverConnection {
     private static final long INITIAL_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-    private final ClientLoop loop;
+    private final EventLoop loop;
     private final Transport transport;
     private final KnownAddresses addresses;
     private final Owner owner;
@@ -50,7 +51,7 @@ public final class FailoverConnection {
     private @Nullable Attempt current;
 
     /** Set during the back-off before the next connection attempt. */
-    private ClientLoop.@Nullable Timer backoffTimer;
+    private EventLoop.@Nullable Timer backoffTimer;
 
     /** The member that was connected most recently. */
     private @Nullable Peer peer;
@@ -91,7 +92,7 @@ public final class FailoverConnection {
     public record Peer(String address, MemberId id, int maxEntryBytes) {}
 
     public FailoverConnection(
-            ClientLoop loop, Transport transport, RandomGenerator random, KnownAddresses addresses, Owner owner) {
+            EventLoop loop, Transport transport, RandomGenerator random, KnownAddresses addresses, Owner owner) {
         this.loop = loop;
         this.transport = transport;
         this.addresses = addresses;
@@ -215,7 +216,7 @@ public final class FailoverConnection {
         private final String address;
         private @Nullable Connection connection;
         private boolean isUp;
-        private ClientLoop.@Nullable Timer timer;
+        private EventLoop.@Nullable Timer timer;
 
         /** When a packet was last received, or the owner started waiting for one. */
         private long lastActivityNanos;

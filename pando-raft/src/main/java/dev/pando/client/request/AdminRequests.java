@@ -3,9 +3,9 @@ package dev.pando.client.request;
 import dev.pando.RaftException;
 import dev.pando.admin.AdminOperation;
 import dev.pando.admin.AdminRetryState;
-import dev.pando.client.connection.ClientLoop;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ public final class AdminRequests {
 
     private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final ClientLoop loop;
+    private final EventLoop loop;
     private final FailoverConnection link;
     private final LongSupplier requestIds;
     private final KnownAddresses addresses;
@@ -41,9 +41,9 @@ public final class AdminRequests {
      * @param done completed on the loop, so dependent actions must not block
      */
     private record PendingOperation(
-            AdminRetryState state, CompletableFuture<@Nullable Void> done, ClientLoop.Timer limit) {}
+            AdminRetryState state, CompletableFuture<@Nullable Void> done, EventLoop.Timer limit) {}
 
-    public AdminRequests(ClientLoop loop, FailoverConnection link, LongSupplier requestIds, KnownAddresses addresses) {
+    public AdminRequests(EventLoop loop, FailoverConnection link, LongSupplier requestIds, KnownAddresses addresses) {
         this.loop = loop;
         this.link = link;
         this.requestIds = requestIds;

@@ -3,9 +3,9 @@ package dev.pando.client.request;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.client.connection.ClientLoop;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -30,7 +30,7 @@ public final class LeaveRequest implements ConnectionHandler {
     private static final long REQUEST = 1;
     private static final long ROSTER_CHECK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final ClientLoop loop;
+    private final EventLoop loop;
     private final Transport transport;
     private final KnownAddresses addresses;
     private final StatusRequests statusRequests;
@@ -38,7 +38,7 @@ public final class LeaveRequest implements ConnectionHandler {
     private final FailoverConnection.Peer member;
     private final CompletableFuture<@Nullable Void> done;
     private final Backoff backoff;
-    private final ClientLoop.Timer limit;
+    private final EventLoop.Timer limit;
 
     private @Nullable Connection connection;
 
@@ -49,7 +49,7 @@ public final class LeaveRequest implements ConnectionHandler {
 
     /** @param done completed on the loop, so dependent actions must not block */
     public LeaveRequest(
-            ClientLoop loop,
+            EventLoop loop,
             Transport transport,
             RandomGenerator random,
             KnownAddresses addresses,

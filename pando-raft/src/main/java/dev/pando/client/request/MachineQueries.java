@@ -5,9 +5,9 @@ import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
-import dev.pando.client.connection.ClientLoop;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.Packet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,7 +29,7 @@ public final class MachineQueries {
 
     private static final long MAX_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(48);
 
-    private final ClientLoop loop;
+    private final EventLoop loop;
     private final FailoverConnection link;
     private final LongSupplier requestIds;
     private final KnownAddresses addresses;
@@ -46,14 +46,14 @@ public final class MachineQueries {
     private long responseTimeoutNanos = INITIAL_RESPONSE_TIMEOUT_NANOS;
 
     /** Fires periodically while queries are pending. */
-    private ClientLoop.@Nullable Timer timer;
+    private EventLoop.@Nullable Timer timer;
 
     /** A pending query. */
     private static final class Query {
         private final MachineType<?, ?> machine;
         private final Packet.Query packet;
         private final CompletableFuture<byte[]> answer;
-        private ClientLoop.@Nullable Timer limit;
+        private EventLoop.@Nullable Timer limit;
 
         /** The latest rejection of this query, or empty if there was none. */
         private String lastError = "";
@@ -65,7 +65,7 @@ public final class MachineQueries {
         }
     }
 
-    public MachineQueries(ClientLoop loop, FailoverConnection link, LongSupplier requestIds, KnownAddresses addresses) {
+    public MachineQueries(EventLoop loop, FailoverConnection link, LongSupplier requestIds, KnownAddresses addresses) {
         this.loop = loop;
         this.link = link;
         this.requestIds = requestIds;

@@ -2,9 +2,9 @@ package dev.pando.client.request;
 
 import dev.pando.NoLeaderException;
 import dev.pando.RaftException;
-import dev.pando.client.connection.ClientLoop;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.Packet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 public final class StatusRequests {
     private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final ClientLoop loop;
+    private final EventLoop loop;
     private final FailoverConnection link;
     private final LongSupplier requestIds;
     private final KnownAddresses addresses;
@@ -46,9 +46,9 @@ public final class StatusRequests {
             LongFunction<Packet> packet,
             Consumer<Packet> onResponse,
             Consumer<RaftException> onError,
-            ClientLoop.Timer limit) {}
+            EventLoop.Timer limit) {}
 
-    public StatusRequests(ClientLoop loop, FailoverConnection link, LongSupplier requestIds, KnownAddresses addresses) {
+    public StatusRequests(EventLoop loop, FailoverConnection link, LongSupplier requestIds, KnownAddresses addresses) {
         this.loop = loop;
         this.link = link;
         this.requestIds = requestIds;
@@ -85,7 +85,7 @@ public final class StatusRequests {
             Consumer<Packet> onResponse,
             Consumer<RaftException> onError) {
         long id = requestIds.getAsLong();
-        ClientLoop.Timer limit = loop.schedule(
+        EventLoop.Timer limit = loop.schedule(
                 timeoutNanos,
                 () -> end(
                         id,

@@ -1,9 +1,9 @@
 package dev.pando.client.tail;
 
-import dev.pando.client.connection.ClientLoop;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class TailStream implements FailoverConnection.Owner {
     public static final long BUFFER_BYTES = 4 << 20;
 
-    private final ClientLoop loop;
+    private final EventLoop loop;
     private final FailoverConnection link;
     private final Backoff backoff;
     private final Consumer<TailStream> onEnd;
@@ -46,7 +46,7 @@ public final class TailStream implements FailoverConnection.Owner {
 
     /** @param onEnd called once, on the loop, when the stream ends */
     public TailStream(
-            ClientLoop loop,
+            EventLoop loop,
             Transport transport,
             RandomGenerator random,
             KnownAddresses addresses,

@@ -2,7 +2,6 @@ package dev.pando.testkit.world;
 
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
-import dev.pando.client.connection.ClientLoop;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.EventLoop;
@@ -282,13 +281,13 @@ public final class Machine {
     public void startClient(ClientStart client) {
         SimulatedProcess begun = begin(CoreObserver.NONE);
         Consumer<Throwable> onFailure = failure -> owner.broke(this, failure);
-        client.start(new SimulatedClientLoop(begun.loop(pace, onFailure)), begun.transport());
+        client.start(begun.loop(pace, onFailure), begun.transport());
     }
 
     /** Receives the resources of a new client process. */
     @FunctionalInterface
     public interface ClientStart {
-        void start(ClientLoop loop, Transport transport);
+        void start(EventLoop loop, Transport transport);
     }
 
     private SimulatedProcess begin(CoreObserver witness) {
