@@ -4,8 +4,8 @@ import dev.pando.Appended;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.client.connection.ClientLoop;
 import dev.pando.client.connection.FailoverConnection;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
@@ -48,7 +48,7 @@ public final class ClientAppender {
     private static final String LOST =
             "The command took effect once, but its result is no longer cached or is too large to send to a client.";
 
-    private final ClientLoop loop;
+    private final EventLoop loop;
     private final FailoverConnection link;
     private final RandomGenerator random;
     private final LongSupplier requestIds;
@@ -72,10 +72,10 @@ public final class ClientAppender {
     private long openRequest;
 
     /** Set while sending is paused after a rejection or a failed send. */
-    private ClientLoop.@Nullable Timer backoffTimer;
+    private EventLoop.@Nullable Timer backoffTimer;
 
     /** Runs while a response is due. When it fires, unacknowledged appends are retried. */
-    private ClientLoop.@Nullable Timer responseTimer;
+    private EventLoop.@Nullable Timer responseTimer;
 
     private long responseTimeoutNanos = INITIAL_RESPONSE_TIMEOUT_NANOS;
 
@@ -98,7 +98,7 @@ public final class ClientAppender {
      * @param ttlMs how long the session may be idle before it expires, in replicated time
      */
     public ClientAppender(
-            ClientLoop loop,
+            EventLoop loop,
             FailoverConnection link,
             RandomGenerator random,
             LongSupplier requestIds,

@@ -1,6 +1,6 @@
 package dev.pando.client.append;
 
-import dev.pando.client.connection.ClientLoop;
+import dev.pando.internal.EventLoop;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ final class SessionKeepAlive {
     private static final int INTERVALS_BEFORE_RENEWAL = 4;
     private static final int INTERVALS_PER_TTL = 12;
 
-    private final ClientLoop loop;
+    private final EventLoop loop;
     private final long intervalNanos;
     private final Session session;
 
@@ -24,7 +24,7 @@ final class SessionKeepAlive {
     private boolean isDue;
 
     /** Runs as long as there is a session. */
-    private ClientLoop.@Nullable Timer timer;
+    private EventLoop.@Nullable Timer timer;
 
     /** The session to keep alive. Called on the loop. */
     interface Session {
@@ -38,7 +38,7 @@ final class SessionKeepAlive {
         void lost();
     }
 
-    SessionKeepAlive(ClientLoop loop, long ttlMs, Session session) {
+    SessionKeepAlive(EventLoop loop, long ttlMs, Session session) {
         this.loop = loop;
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(ttlMs) / INTERVALS_PER_TTL;
         this.session = session;
