@@ -17,8 +17,8 @@ import dev.pando.client.request.AdminRequests;
 import dev.pando.client.request.LeaveRequest;
 import dev.pando.client.request.MachineQueries;
 import dev.pando.client.request.StatusRequests;
-import dev.pando.client.tail.TailBuffer;
 import dev.pando.client.tail.TailStream;
+import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
@@ -178,15 +178,15 @@ final class ClientEngine implements FailoverConnection.Owner {
         return appends.whyHalted();
     }
 
-    TailBuffer tail(long from, boolean follow) {
+    BufferedListener tail(long from, boolean follow) {
         TailStream tail = new TailStream(loop, transport, random, addresses, from, follow, tails::remove);
         tails.add(tail);
         loop.execute(() -> tail.begin(addressOfPeer()));
         ClosedException why = closed;
         if (why != null) {
-            tail.buffer().fail("the client is closed.", why);
+            tail.failListener("the client is closed.", why);
         }
-        return tail.buffer();
+        return tail.listener();
     }
 
     /** Makes the member that the client is, or was last, connected to leave its cluster. */

@@ -5,29 +5,51 @@ import dev.pando.CompactedException;
 import dev.pando.Entry;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Listener;
+import dev.pando.RaftException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A blocking listener: a bounded buffer between the delivery loop and the consumer's thread. */
+/**
+ * A blocking listener: a buffer between the event loop that delivers entries and the consumer's thread. The credit
+ * granted to the source bounds the buffer's size, and consumed entries are returned as new credit.
+ */
 public final class BufferedListener implements Listener {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final int bufferBytes;
+    private final Options options;
     private final Source source;
 
     // Guarded by lock.
     private final ArrayDeque<Entry> buffer = new ArrayDeque<>();
     private long owedCredit;
     private boolean closed;
-    private boolean complete;
-    private @Nullable Throwable ended;
+
+    /** How the stream ended, or null while more entries may arrive. */
+    private @Nullable End end;
+
+    /**
+     * The settings in which a member's listener and a client's differ.
+     *
+     * @param bufferBytes how many bytes of entries to buffer
+     * @param creditThresholdBytes how many consumed bytes to accumulate before returning them as credit
+     * @param creditsWhenEmpty whether to return credit below the threshold as soon as the buffer is empty
+     * @param checksInterruptFirst whether an interrupted consumer gets an exception even if it would not have to wait
+     */
+    public record Options(
+            long bufferBytes, long creditThresholdBytes, boolean creditsWhenEmpty, boolean checksInterruptFirst) {}
+
+    /** @param exception creates the exception on the consumer's thread, so that it has the consumer's stack */
+    private record End(boolean isFailure, Supplier<RaftException> exception) {}
 
     /** Supplies the entries. Called on the consumer's thread; must not block. */
     public interface Source {
@@ -38,19 +60,20 @@ public final class BufferedListener implements Listener {
         void close();
     }
 
-    /**
-     * Creates a listener that has granted no credit yet.
-     *
-     * @param bufferBytes how many bytes of entries to buffer
-     */
+    /** Creates a listener for a member in this process, to which returning credit is cheap. */
     public BufferedListener(int bufferBytes, Source source) {
-        this.bufferBytes = bufferBytes;
+        this(new Options(bufferBytes, bufferBytes / 2, true, false), source);
+    }
+
+    /** Creates a listener that has granted no credit yet. */
+    public BufferedListener(Options options, Source source) {
+        this.options = options;
         this.source = source;
     }
 
     /** Grants the initial credit, which is the size of the buffer. */
     public void begin() {
-        source.credit(bufferBytes);
+        source.credit(options.bufferBytes());
     }
 
     /** Buffers entries, which must fit into the granted credit. Never blocks. */
@@ -66,13 +89,44 @@ public final class BufferedListener implements Listener {
         }
     }
 
-    /** Ends the stream. The cause is null if all requested entries were delivered. */
+    /** Ends the stream of a member in this process. The cause is null if all requested entries were delivered. */
     public void end(@Nullable Throwable cause) {
+        if (cause == null) {
+            complete(() -> new ClosedException("The listener has reached the end of the requested entries."));
+        } else if (cause instanceof CompactedException compacted) {
+            fail(() -> new CompactedException(String.valueOf(compacted.getMessage()), compacted.snapshotIndex()));
+        } else {
+            fail(() -> new ClosedException("The listener's member has stopped.", cause));
+        }
+    }
+
+    /** Ends the stream normally. After the last buffered entry, iteration ends and only {@link #next} throws. */
+    public void complete(Supplier<RaftException> exception) {
+        endOnce(new End(false, exception));
+    }
+
+    /** Ends the stream with an error, which every read throws after the last buffered entry. */
+    public void fail(Supplier<RaftException> exception) {
+        endOnce(new End(true, exception));
+    }
+
+    private void endOnce(End how) {
         lock.lock();
         try {
-            complete = cause == null;
-            ended = cause;
-            changed.signalAll();
+            if (end == null) {
+                end = how;
+                changed.signalAll();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether the stream has ended and all buffered entries were consumed. */
+    public boolean hasEnded() {
+        lock.lock();
+        try {
+            return end != null && buffer.isEmpty();
         } finally {
             lock.unlock();
         }
@@ -80,16 +134,12 @@ public final class BufferedListener implements Listener {
 
     @Override
     public Entry next() {
-        Entry entry = await(Long.MAX_VALUE);
-        if (entry == null) {
-            throw new ClosedException("The listener has reached the end of the requested entries.");
-        }
-        return entry;
+        return Objects.requireNonNull(await(Long.MAX_VALUE, true));
     }
 
     @Override
     public Optional<Entry> poll(Duration timeout) {
-        return Optional.ofNullable(await(timeout.toNanos()));
+        return Optional.ofNullable(await(TimeUnit.NANOSECONDS.convert(timeout), false));
     }
 
     @Override
@@ -109,7 +159,8 @@ public final class BufferedListener implements Listener {
             public Entry next() {
                 Entry entry = hasNext() ? ahead : null;
                 if (entry == null) {
-                    throw new NoSuchElementException("The listener is closed.");
+                    throw new NoSuchElementException(
+                            isClosed() ? "The listener is closed." : "The entry stream has ended.");
                 }
                 ahead = null;
                 return entry;
@@ -141,7 +192,7 @@ public final class BufferedListener implements Listener {
 
     private @Nullable Entry awaitUnlessClosed() {
         try {
-            return await(Long.MAX_VALUE);
+            return await(Long.MAX_VALUE, false);
         } catch (ClosedException e) {
             if (isClosed()) {
                 return null;
@@ -150,31 +201,31 @@ public final class BufferedListener implements Listener {
         }
     }
 
-    /** Returns the next entry, or null on timeout or at the end of the stream. */
-    private @Nullable Entry await(long timeoutNanos) {
+    /** Returns the next entry, or null on timeout and, unless {@code throwsAtEnd}, at the normal end of the stream. */
+    private @Nullable Entry await(long timeoutNanos, boolean throwsAtEnd) {
         Entry entry;
         long credit = 0;
         lock.lock();
         try {
-            long left = timeoutNanos;
-            while (buffer.isEmpty() && !closed && !complete && ended == null && left > 0) {
-                left = changed.awaitNanos(left);
+            if (options.checksInterruptFirst() && Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            long leftNanos = timeoutNanos;
+            while (buffer.isEmpty() && !closed && end == null && leftNanos > 0) {
+                leftNanos = changed.awaitNanos(leftNanos);
             }
             if (closed) {
                 throw new ClosedException("The listener is closed.");
             }
             entry = buffer.poll();
             if (entry == null) {
-                if (ended instanceof CompactedException compacted) {
-                    throw new CompactedException(String.valueOf(compacted.getMessage()), compacted.snapshotIndex());
-                }
-                if (ended != null) {
-                    throw new ClosedException("The listener's member has stopped.", ended);
+                if (end != null && (end.isFailure() || throwsAtEnd)) {
+                    throw end.exception().get();
                 }
                 return null;
             }
             owedCredit += entry.encoded().length();
-            if (owedCredit >= bufferBytes / 2 || buffer.isEmpty()) {
+            if (owedCredit >= options.creditThresholdBytes() || (options.creditsWhenEmpty() && buffer.isEmpty())) {
                 credit = owedCredit;
                 owedCredit = 0;
             }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Appended;
 import dev.pando.Entry;
-import dev.pando.client.tail.TailBuffer;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.BufferedListener;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
@@ -55,7 +55,7 @@ class FaultsTest {
             world.pass(TimeUnit.SECONDS.toNanos(1));
             world.cluster.members().forEach(member -> member.script((c, packet) -> isTroubled(member, c, packet)));
             List<CompletableFuture<Appended>> results = new ArrayList<>();
-            TailBuffer tail = client.tail(1, true);
+            BufferedListener tail = client.tail(1, true);
             List<LogEntry> read = new ArrayList<>();
             for (int i = 0; i < APPENDS; i++) {
                 results.add(world.append(client, "line " + i));
@@ -84,7 +84,7 @@ class FaultsTest {
             assertThat(faults).as("seed %d", seed).isGreaterThan(10);
         }
 
-        private static void drain(TailBuffer tail, List<LogEntry> into) {
+        private static void drain(BufferedListener tail, List<LogEntry> into) {
             Optional<Entry> next = tail.poll(Duration.ZERO);
             while (next.isPresent()) {
                 into.add(next.get().encoded());

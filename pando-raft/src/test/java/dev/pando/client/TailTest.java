@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.ClosedException;
 import dev.pando.Entry;
-import dev.pando.client.tail.TailBuffer;
+import dev.pando.InterruptedOperationException;
 import dev.pando.client.tail.TailStream;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
+import dev.pando.internal.BufferedListener;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
 import java.time.Duration;
@@ -28,7 +29,7 @@ class TailTest {
     @Test
     void allEntriesAreReadInOrderAndThenItEnds() {
         world.cluster.addData(3000, 100);
-        TailBuffer tail = client.tail(1, false);
+        BufferedListener tail = client.tail(1, false);
 
         List<LogEntry> read = readToEnd(tail);
 
@@ -56,7 +57,7 @@ class TailTest {
     @Test
     void followingWaitsForMore() {
         world.cluster.addData(2, 1);
-        TailBuffer tail = client.tail(1, true);
+        BufferedListener tail = client.tail(1, true);
         assertThat(take(tail, 2)).isEqualTo(world.cluster.log());
         world.pass(seconds(60));
         assertThat(tail.poll(Duration.ZERO)).isEmpty();
@@ -69,7 +70,7 @@ class TailTest {
     @Test
     void noMoreIsSentThanTheConsumerHasRoomFor() {
         world.cluster.addData(20_000, 1000);
-        TailBuffer tail = client.tail(1, false);
+        BufferedListener tail = client.tail(1, false);
         world.pass(seconds(60));
         assertThat(bytesSent()).isBetween(TailStream.BUFFER_BYTES, TailStream.BUFFER_BYTES + 1100);
 
@@ -93,7 +94,7 @@ class TailTest {
     @Test
     void itGoesOnWithAnotherMemberWithoutGapOrRepeat() {
         world.cluster.addData(20_000, 1000);
-        TailBuffer tail = client.tail(1, false);
+        BufferedListener tail = client.tail(1, false);
         List<LogEntry> read = take(tail, 5000);
 
         world.crash(world.a);
@@ -110,7 +111,7 @@ class TailTest {
     @Test
     void aSlowConsumerWhoseMemberIsLostGetsNoMoreThanItHasRoomFor() {
         world.cluster.addData(20_000, 1000);
-        TailBuffer tail = client.tail(1, false);
+        BufferedListener tail = client.tail(1, false);
         world.pass(seconds(5));
 
         world.crash(world.a);
@@ -196,7 +197,7 @@ class TailTest {
     @Test
     void closingItCancelsItAtTheMember() {
         world.cluster.addData(100, 10);
-        TailBuffer tail = client.tail(1, true);
+        BufferedListener tail = client.tail(1, true);
         Iterator<Entry> iterator = tail.iterator();
         take(tail, 1);
 
@@ -213,8 +214,24 @@ class TailTest {
     }
 
     @Test
+    void anInterruptIsReportedEvenIfEntriesAreBufferedAndLosesNone() {
+        world.cluster.addData(3, 10);
+        BufferedListener tail = client.tail(1, false);
+        world.pass(seconds(1));
+
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(tail::next).isInstanceOf(InterruptedOperationException.class);
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+
+        assertThat(readToEnd(tail)).isEqualTo(world.cluster.log());
+    }
+
+    @Test
     void closingTheClientCutsItShortAndSaysSo() {
-        TailBuffer tail = client.tail(1, true);
+        BufferedListener tail = client.tail(1, true);
         world.pass(seconds(1));
 
         world.await(client.close(null).thenApply(nothing -> "closed"));
@@ -224,7 +241,7 @@ class TailTest {
         assertThatThrownBy(client.tail(1, true)::next).isInstanceOf(ClosedException.class);
     }
 
-    private TailBuffer tailOfMemberThatSends(long... indexes) {
+    private BufferedListener tailOfMemberThatSends(long... indexes) {
         List<LogEntry> entries = new ArrayList<>();
         for (long index : indexes) {
             entries.add(LogEntry.encode(0, index, 1, 0, Proposal.noop()));
@@ -238,7 +255,7 @@ class TailTest {
         return world.bytesOfEntriesSent();
     }
 
-    private List<LogEntry> take(TailBuffer tail, int count) {
+    private List<LogEntry> take(BufferedListener tail, int count) {
         List<LogEntry> taken = new ArrayList<>();
         world.until("there are " + count + " entries", () -> {
             while (taken.size() < count) {
@@ -254,7 +271,7 @@ class TailTest {
     }
 
     /** Reads until it has ended; an end that is a failure is thrown. */
-    private List<LogEntry> readToEnd(TailBuffer tail) {
+    private List<LogEntry> readToEnd(BufferedListener tail) {
         List<LogEntry> read = new ArrayList<>();
         world.until("the entries end", () -> {
             while (!tail.hasEnded()) {

@@ -1,8 +1,11 @@
 package dev.pando.client.tail;
 
+import dev.pando.ClosedException;
+import dev.pando.Entry;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
@@ -19,14 +22,18 @@ import org.jspecify.annotations.Nullable;
  * credit-based: the member may send at most the buffer's size, plus the remainder of one entry. Runs on the client's
  * event loop.
  */
-public final class TailStream implements FailoverConnection.Owner {
+public final class TailStream implements FailoverConnection.Owner, BufferedListener.Source {
     public static final long BUFFER_BYTES = 4 << 20;
+
+    /** Credit is returned in large batches, so that one packet covers many entries. */
+    private static final BufferedListener.Options LISTENER_OPTIONS =
+            new BufferedListener.Options(BUFFER_BYTES, BUFFER_BYTES / 4, false, true);
 
     private final EventLoop loop;
     private final FailoverConnection link;
     private final Backoff backoff;
     private final Consumer<TailStream> onEnd;
-    private final TailBuffer buffer;
+    private final BufferedListener listener;
     private final boolean follow;
 
     /** The index of the next expected entry. Only increases. */
@@ -59,12 +66,11 @@ public final class TailStream implements FailoverConnection.Owner {
         this.onEnd = onEnd;
         this.next = from;
         this.follow = follow;
-        this.buffer = new TailBuffer(
-                bytes -> loop.execute(() -> taken(bytes)), () -> loop.execute(() -> end("the listener was closed.")));
+        this.listener = new BufferedListener(LISTENER_OPTIONS, this);
     }
 
-    public TailBuffer buffer() {
-        return buffer;
+    public BufferedListener listener() {
+        return listener;
     }
 
     /** @param address the address of the member to try first, or null for any */
@@ -78,9 +84,25 @@ public final class TailStream implements FailoverConnection.Owner {
     /** Ends the stream early. The reason completes a sentence. */
     public void end(String why) {
         if (!isOver) {
-            buffer.fail(why, null);
+            failListener(why, null);
             over();
         }
+    }
+
+    /** Fails the consumer's reads after the buffered entries. The reason completes a sentence. Thread-safe. */
+    public void failListener(String why, @Nullable Throwable cause) {
+        String message = "The entry stream ended early: " + why;
+        listener.fail(() -> cause == null ? new ClosedException(message) : new ClosedException(message, cause));
+    }
+
+    @Override
+    public void credit(long bytes) {
+        loop.execute(() -> onConsumed(bytes));
+    }
+
+    @Override
+    public void close() {
+        loop.execute(() -> end("the listener was closed."));
     }
 
     @Override
@@ -136,14 +158,15 @@ public final class TailStream implements FailoverConnection.Owner {
             heldBytes += entry.length();
         }
         backoff.reset();
-        buffer.put(entries);
+        listener.accept(entries.stream().map(Entry::new).toList());
     }
 
     private void ended(long lastIndex) {
         if (lastIndex >= next) {
             onProtocolViolation("the end of the log at " + lastIndex + " when entry " + next + " was expected");
         } else {
-            buffer.complete("all entries up to index " + (next - 1) + " were read.");
+            String message = "The entry stream has ended: all entries up to index " + (next - 1) + " were read.";
+            listener.complete(() -> new ClosedException(message));
             over();
         }
     }
@@ -161,7 +184,7 @@ public final class TailStream implements FailoverConnection.Owner {
 
     private void onProtocolViolation(String what) {
         String why = "the member at " + member() + " sent " + what + ", which violates the protocol.";
-        buffer.fail(why, new IllegalStateException(why));
+        failListener(why, new IllegalStateException(why));
         over();
     }
 
@@ -171,7 +194,7 @@ public final class TailStream implements FailoverConnection.Owner {
     }
 
     /** Returns consumed bytes to the member as new credit. */
-    private void taken(long bytes) {
+    private void onConsumed(long bytes) {
         heldBytes -= bytes;
         if (isOver) {
             return;
