@@ -5,7 +5,6 @@ import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
-import dev.pando.RaftException;
 import dev.pando.admin.AdminOperation;
 import dev.pando.client.append.AppendCompleter;
 import dev.pando.client.append.ClientAppend;
@@ -13,10 +12,8 @@ import dev.pando.client.append.ClientAppender;
 import dev.pando.client.append.PendingLimiter;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.client.request.AdminRequests;
 import dev.pando.client.request.LeaveRequest;
-import dev.pando.client.request.MachineQueries;
-import dev.pando.client.request.StatusRequests;
+import dev.pando.client.request.PendingRequests;
 import dev.pando.client.tail.TailStream;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
@@ -56,9 +53,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     private final FailoverConnection link;
     private final AppendCompleter outcomes;
     private final ClientAppender appends;
-    private final StatusRequests statusRequests;
-    private final MachineQueries queries;
-    private final AdminRequests adminRequests;
+    private final PendingRequests requests;
     private final Collection<LeaveRequest> leaveRequests = new ArrayList<>();
     private @Nullable CompletableFuture<FailoverConnection.Peer> connecting;
     private long lastRequestId = FailoverConnection.PING;
@@ -93,9 +88,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         this.link = new FailoverConnection(loop, transport, random, addresses, this);
         this.outcomes = new AppendCompleter(limiter, callbacks);
         this.appends = new ClientAppender(loop, link, random, this::nextRequestId, outcomes, sessionTtlMs);
-        this.statusRequests = new StatusRequests(loop, link, this::nextRequestId, addresses);
-        this.queries = new MachineQueries(loop, link, this::nextRequestId, addresses);
-        this.adminRequests = new AdminRequests(loop, link, this::nextRequestId, addresses);
+        this.requests = new PendingRequests(loop, link, this::nextRequestId, addresses);
     }
 
     /**
@@ -137,27 +130,11 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     CompletableFuture<Packet.StatusReply> status(long timeoutNanos) {
-        return call(answer -> {
-            statusRequests.requestStatus(timeoutNanos, new StatusRequests.Callback() {
-                @Override
-                public void onResponse(Packet.StatusReply status) {
-                    answer.complete(status);
-                }
-
-                @Override
-                public void onError(RaftException why) {
-                    answer.completeExceptionally(why);
-                }
-            });
-            link.need();
-        });
+        return call(result -> requests.status(timeoutNanos, result::complete, result::completeExceptionally));
     }
 
     CompletableFuture<Long> readIndex(long timeoutNanos) {
-        return call(answer -> {
-            statusRequests.requestReadIndex(timeoutNanos, answer::complete, answer::completeExceptionally);
-            link.need();
-        });
+        return call(result -> requests.readIndex(timeoutNanos, result));
     }
 
     /**
@@ -167,10 +144,7 @@ final class ClientEngine implements FailoverConnection.Owner {
      */
     CompletableFuture<byte[]> query(
             MachineType<?, ?> machine, byte[] query, Consistency consistency, long timeoutNanos) {
-        return call(answer -> {
-            queries.ask(machine, query, consistency, timeoutNanos, answer);
-            link.need();
-        });
+        return call(result -> requests.query(machine, query, consistency, timeoutNanos, result));
     }
 
     /** Returns why pending commands are stalled, for error messages; empty if unknown. */
@@ -197,8 +171,7 @@ final class ClientEngine implements FailoverConnection.Owner {
                 left.completeExceptionally(new NotDoneException("The client has never been connected."));
                 return;
             }
-            LeaveRequest request =
-                    new LeaveRequest(loop, transport, random, addresses, statusRequests, link, peer, left);
+            LeaveRequest request = new LeaveRequest(loop, transport, random, addresses, requests, peer, left);
             leaveRequests.add(request);
             afterwards(left, () -> leaveRequests.remove(request));
             request.begin();
@@ -207,10 +180,8 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     /** Runs an admin operation. */
     CompletableFuture<@Nullable Void> runAdmin(AdminOperation operation) {
-        return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> done) -> {
-            adminRequests.submit(operation, done);
-            link.need();
-        });
+        return this.<@Nullable Void>call(
+                (CompletableFuture<@Nullable Void> result) -> requests.admin(operation, result));
     }
 
     /**
@@ -229,11 +200,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public boolean needsLink() {
-        return connecting != null
-                || appends.needsLink()
-                || !statusRequests.isIdle()
-                || !queries.isIdle()
-                || !adminRequests.isIdle();
+        return connecting != null || appends.needsLink() || !requests.isEmpty();
     }
 
     @Override
@@ -243,9 +210,7 @@ final class ClientEngine implements FailoverConnection.Owner {
             connecting = null;
             waiting.complete(link.peer());
         }
-        statusRequests.linkUp();
-        queries.linkUp();
-        adminRequests.linkUp();
+        requests.onConnected();
         appends.linkUp();
     }
 
@@ -258,7 +223,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public void down() {
-        adminRequests.linkDown();
+        requests.onDisconnected();
         appends.linkDown();
     }
 
@@ -268,25 +233,15 @@ final class ClientEngine implements FailoverConnection.Owner {
             appends.received(appended);
         } else if (packet instanceof Packet.CommandResults results) {
             appends.received(results);
-        } else if (packet instanceof Packet.QueryReply reply) {
-            queries.received(reply);
         } else if (packet instanceof Packet.AppendRefused refused) {
             appends.received(refused);
         } else if (packet instanceof Packet.SessionOpened opened) {
             appends.received(opened);
-        } else if (packet instanceof Packet.StatusReply status) {
-            statusRequests.received(status);
-        } else if (packet instanceof Packet.ReadIndexReply index) {
-            statusRequests.received(index);
-        } else if (packet instanceof Packet.Reconfigured reconfigured) {
-            adminRequests.received(reconfigured);
-        } else if (packet instanceof Packet.Transferred transferred) {
-            adminRequests.received(transferred);
         } else if (packet instanceof Packet.Refused refused) {
-            statusRequests.received(refused);
-            queries.received(refused);
-            adminRequests.received(refused);
+            requests.onPacket(refused);
             appends.received(refused);
+        } else {
+            requests.onPacket(packet);
         }
         outcomes.flush();
     }
@@ -326,9 +281,7 @@ final class ClientEngine implements FailoverConnection.Owner {
             appends.close("The client was closed.");
             outcomes.flush();
             List.copyOf(leaveRequests).forEach(request -> request.fail("The client was closed."));
-            adminRequests.close(cause);
-            statusRequests.close(() -> why);
-            queries.close(why);
+            requests.close(why);
             tails.forEach(tail -> tail.end("the client was closed."));
             link.close();
         } finally {

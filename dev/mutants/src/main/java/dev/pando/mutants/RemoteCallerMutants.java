@@ -27,14 +27,14 @@ final class RemoteCallerMutants {
                     "client-sends-linearizable-as-lease",
                     "A client sends a linearizable query as a lease query.",
                     RAFT.edit(
-                            "client/request/MachineQueries",
+                            "client/request/PendingRequests",
                             "-> Packet.Query.Freshness.LINEARIZABLE;",
                             "-> Packet.Query.Freshness.LEASE;")),
             Mutant.of(
                     "client-read-index-by-lease",
                     "A client accepts a read index from the lease.",
                     RAFT.edit(
-                            "client/request/StatusRequests",
+                            "client/request/PendingRequests",
                             "new Packet.ReadIndex(id, false, false)",
                             "new Packet.ReadIndex(id, true, false)")),
             Mutant.of(

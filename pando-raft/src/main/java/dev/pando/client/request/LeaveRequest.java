@@ -33,8 +33,7 @@ public final class LeaveRequest implements ConnectionHandler {
     private final EventLoop loop;
     private final Transport transport;
     private final KnownAddresses addresses;
-    private final StatusRequests statusRequests;
-    private final FailoverConnection link;
+    private final PendingRequests requests;
     private final FailoverConnection.Peer member;
     private final CompletableFuture<@Nullable Void> done;
     private final Backoff backoff;
@@ -53,15 +52,13 @@ public final class LeaveRequest implements ConnectionHandler {
             Transport transport,
             RandomGenerator random,
             KnownAddresses addresses,
-            StatusRequests statusRequests,
-            FailoverConnection link,
+            PendingRequests requests,
             FailoverConnection.Peer member,
             CompletableFuture<@Nullable Void> done) {
         this.loop = loop;
         this.transport = transport;
         this.addresses = addresses;
-        this.statusRequests = statusRequests;
-        this.link = link;
+        this.requests = requests;
         this.member = member;
         this.done = done;
         this.backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), random);
@@ -150,22 +147,15 @@ public final class LeaveRequest implements ConnectionHandler {
 
     /** Checks the roster after the connection was lost with the request sent, since the member may have left. */
     private void checkRoster() {
-        statusRequests.requestStatus(ROSTER_CHECK_TIMEOUT_NANOS, new StatusRequests.Callback() {
-            @Override
-            public void onResponse(Packet.StatusReply status) {
-                if (addresses.showsRemoval(status, member.id())) {
-                    end(null);
-                } else {
-                    beginLater();
-                }
-            }
+        requests.status(ROSTER_CHECK_TIMEOUT_NANOS, this::onStatus, failure -> beginLater());
+    }
 
-            @Override
-            public void onError(RaftException why) {
-                beginLater();
-            }
-        });
-        link.need();
+    private void onStatus(Packet.StatusReply status) {
+        if (addresses.showsRemoval(status, member.id())) {
+            end(null);
+        } else {
+            beginLater();
+        }
     }
 
     private void beginLater() {

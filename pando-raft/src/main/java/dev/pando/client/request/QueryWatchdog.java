@@ -1,0 +1,73 @@
+package dev.pando.client.request;
+
+import dev.pando.client.connection.FailoverConnection;
+import dev.pando.internal.EventLoop;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fails over when the connected member stays reachable but responds to none of the pending state machine queries. Runs
+ * on the client's event loop.
+ */
+final class QueryWatchdog {
+    private static final long INITIAL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long MAX_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(48);
+
+    private final EventLoop loop;
+    private final FailoverConnection connection;
+    private int pendingQueries;
+
+    /** When the wait for the connected member began, or when its last response arrived. */
+    private long sinceNanos;
+
+    /** How long to wait for a member before failing over. Doubles each time, since a state machine may be slow. */
+    private long timeoutNanos = INITIAL_TIMEOUT_NANOS;
+
+    /** Fires periodically while queries are pending. */
+    private EventLoop.@Nullable Timer timer;
+
+    QueryWatchdog(EventLoop loop, FailoverConnection connection) {
+        this.loop = loop;
+        this.connection = connection;
+    }
+
+    void onQueryAdded() {
+        if (pendingQueries++ == 0) {
+            sinceNanos = loop.nanoTime();
+        }
+        if (timer == null) {
+            timer = loop.schedule(INITIAL_TIMEOUT_NANOS, this::check);
+        }
+    }
+
+    void onQueryRemoved() {
+        pendingQueries--;
+    }
+
+    void onConnected() {
+        sinceNanos = loop.nanoTime();
+    }
+
+    void onResponse() {
+        sinceNanos = loop.nanoTime();
+        timeoutNanos = INITIAL_TIMEOUT_NANOS;
+    }
+
+    void close() {
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+
+    private void check() {
+        timer = null;
+        if (pendingQueries == 0) {
+            return;
+        }
+        if (connection.isUp() && loop.nanoTime() - sinceNanos >= timeoutNanos) {
+            timeoutNanos = Math.min(MAX_TIMEOUT_NANOS, 2 * timeoutNanos);
+            connection.failOver("The member did not respond to a state machine query.");
+        }
+        timer = loop.schedule(INITIAL_TIMEOUT_NANOS, this::check);
+    }
+}
