@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * An admin operation (a membership change or a leadership transfer) and its retry rules.
  *
- * @param failurePrefix the start of an error message, without a final period, stating that the operation did not take effect
+ * @param failurePrefix the start of an error message, without a final period, stating that the operation did not take
+ *     effect
  * @param isRepeatable whether a retry is safe even if the operation may already have taken effect
- * @param rejectionMeansNotStarted whether a rejection by a leader that has lost leadership proves that it did not start the
- *     operation. False for membership changes, which may already be in the next leader's log
+ * @param rejectionMeansNotStarted whether a rejection by a leader that has lost leadership proves that it did not
+ *     start the operation. False for membership changes, which may already be in the next leader's log
  * @param rejectionCoversEarlierAttempts whether a permanent rejection also proves that no earlier attempt took effect
  * @param request builds the request packet for a request id
  */
@@ -34,13 +35,13 @@ public record AdminOperation(
                 id -> new Packet.Reconfigure(id, removal, false));
     }
 
-    public static AdminOperation reconfiguration(Reconfiguration wanted) {
+    public static AdminOperation reconfiguration(Reconfiguration change) {
         return new AdminOperation(
                 "The membership was not changed",
                 true,
                 false,
                 false, // another caller may have changed the membership after an earlier attempt succeeded
-                id -> new Packet.Reconfigure(id, wanted, false));
+                id -> new Packet.Reconfigure(id, change, false));
     }
 
     /** @param target the new leader, or null for any other voter */

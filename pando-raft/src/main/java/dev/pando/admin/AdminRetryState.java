@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The retry state of one pending admin operation. Tracks whether the operation may have taken effect, and from that
  * decides whether a failure leads to a retry or to an exception. Confined to one event loop, except for
- * {@link #closed}.
+ * {@link #closedError}.
  */
 public final class AdminRetryState {
     private final AdminOperation operation;
 
     /** Whether the latest request is still waiting for a response. */
-    private volatile boolean isAwaiting;
+    private volatile boolean isAwaitingResponse;
 
     /** Whether an earlier request may take effect although it was never confirmed. */
-    private volatile boolean mayHaveBegun;
+    private volatile boolean mayHaveStarted;
 
     /** The latest rejection, for error messages. */
     private @Nullable Refusal lastRejection;
@@ -32,19 +32,19 @@ public final class AdminRetryState {
     }
 
     /** Returns the packet for an attempt that the caller is about to send. */
-    public Packet request(long id) {
-        isAwaiting = true;
+    public Packet nextAttempt(long id) {
+        isAwaitingResponse = true;
         return operation.request().apply(id);
     }
 
     /** Returns whether the latest request is still waiting for a response. */
-    public boolean isAwaiting() {
-        return isAwaiting;
+    public boolean isAwaitingResponse() {
+        return isAwaitingResponse;
     }
 
     /** Records that the latest request could not be sent. */
-    public void notSent() {
-        isAwaiting = false;
+    public void onSendFailed() {
+        isAwaitingResponse = false;
     }
 
     /**
@@ -53,18 +53,20 @@ public final class AdminRetryState {
      * @param wasSent whether a member may have started the operation; false if there was no known leader to send it to
      * @return the exception for the caller, or null to retry
      */
-    public @Nullable RaftException refused(Refusal refusal, boolean wasSent) {
-        isAwaiting = false;
-        lastRejection = refusal;
-        boolean isStale = refusal.code() == Refusal.Code.STALE;
-        if (isStale || refusal.code() == Refusal.Code.INVALID) {
-            if (mayHaveBegun && !operation.rejectionCoversEarlierAttempts()) {
-                return unknown("An earlier attempt got no response, and the retry was rejected: " + refusal.detail());
+    public @Nullable RaftException onRejection(Refusal rejection, boolean wasSent) {
+        isAwaitingResponse = false;
+        lastRejection = rejection;
+        boolean isStale = rejection.code() == Refusal.Code.STALE;
+        if (isStale || rejection.code() == Refusal.Code.INVALID) {
+            if (mayHaveStarted && !operation.rejectionCoversEarlierAttempts()) {
+                return outcomeUnknown(
+                        "An earlier attempt got no response, and the retry was rejected: " + rejection.detail());
             }
-            String why = operation.failurePrefix() + ": " + refusal.detail();
+            String why = operation.failurePrefix() + ": " + rejection.detail();
             return isStale ? new StaleRosterException(why) : new NotDoneException(why);
         }
-        mayHaveBegun |= wasSent && refusal.code() == Refusal.Code.NO_LEADER && !operation.rejectionMeansNotStarted();
+        mayHaveStarted |=
+                wasSent && rejection.code() == Refusal.Code.NO_LEADER && !operation.rejectionMeansNotStarted();
         return null;
     }
 
@@ -74,48 +76,48 @@ public final class AdminRetryState {
      * @param why the reason, as a full sentence
      * @return the exception for the caller, or null to retry
      */
-    public @Nullable RaftException lost(String why) {
-        boolean isAsked = isAwaiting;
-        isAwaiting = false;
-        mayHaveBegun |= isAsked;
-        return isAsked && !operation.isRepeatable() ? unknown(why) : null;
+    public @Nullable RaftException onResponseLost(String why) {
+        boolean wasAwaiting = isAwaitingResponse;
+        isAwaitingResponse = false;
+        mayHaveStarted |= wasAwaiting;
+        return wasAwaiting && !operation.isRepeatable() ? outcomeUnknown(why) : null;
     }
 
     /**
      * Returns the exception for a caller whose timeout has elapsed.
      *
-     * @param limit the timeout, as text
-     * @param more further details starting with a space, or an empty string
+     * @param timeout the timeout, as text
+     * @param moreDetails further details starting with a space, or an empty string
      */
-    public RaftException outOfTime(String limit, String more) {
+    public RaftException timeoutError(String timeout, String moreDetails) {
         Refusal last = lastRejection;
-        String details = (last == null ? "" : " Last response: " + last.detail()) + more;
-        if (isAwaiting || mayHaveBegun) {
-            return unknown("The outcome was not reported within " + limit + "." + details);
+        String details = (last == null ? "" : " Last response: " + last.detail()) + moreDetails;
+        if (isAwaitingResponse || mayHaveStarted) {
+            return outcomeUnknown("The outcome was not reported within " + timeout + "." + details);
         }
         return last != null && last.code() == Refusal.Code.BUSY
-                ? new NotDoneException(operation.failurePrefix() + " within " + limit + "." + details)
+                ? new NotDoneException(operation.failurePrefix() + " within " + timeout + "." + details)
                 : new NoLeaderException(
-                        operation.failurePrefix() + ": no leader was reached within " + limit + "." + details);
+                        operation.failurePrefix() + ": no leader was reached within " + timeout + "." + details);
     }
 
     /**
      * Returns the exception for a caller whose member or client has stopped. May be called by any thread.
      *
-     * @param who the subject of a sentence, such as "The member"
+     * @param subject the subject of a sentence, such as "The member"
      */
-    public RaftException closed(String who, @Nullable Throwable cause) {
-        Throwable why = cause == null ? new ClosedException(who + " is closed.") : cause;
-        return isAwaiting || mayHaveBegun
+    public RaftException closedError(String subject, @Nullable Throwable cause) {
+        Throwable why = cause == null ? new ClosedException(subject + " is closed.") : cause;
+        return isAwaitingResponse || mayHaveStarted
                 ? new OutcomeUnknownException(
-                        operation.failurePrefix() + " as far as is known. " + who
+                        operation.failurePrefix() + " as far as is known. " + subject
                                 + " stopped before a response arrived."
                                 + " The operation may have taken effect or still may.",
                         why)
-                : new ClosedException(operation.failurePrefix() + ", and will not be. " + who + " is closed.", why);
+                : new ClosedException(operation.failurePrefix() + ", and will not be. " + subject + " is closed.", why);
     }
 
-    private OutcomeUnknownException unknown(String why) {
+    private OutcomeUnknownException outcomeUnknown(String why) {
         return new OutcomeUnknownException(operation.failurePrefix() + " as far as is known. " + why
                 + " The operation may have taken effect or still may."
                 + " Check the current members and leader before retrying.");

@@ -105,7 +105,7 @@ public final class BackupReader implements AutoCloseable {
         try {
             int length = in.readInt();
             if (length == 0) {
-                end();
+                verifyTrailer();
                 isAtEnd = true;
                 return null;
             }
@@ -117,7 +117,7 @@ public final class BackupReader implements AutoCloseable {
                 throw new EOFException();
             }
             byte[] record = ByteBuffer.allocate(length).putInt(length).put(rest).array();
-            return follow(LogEntry.decode(BackupFormat.GROUP, record, 0, length));
+            return advance(LogEntry.decode(BackupFormat.GROUP, record, 0, length));
         } catch (EOFException e) {
             throw truncated(e);
         } catch (UnknownEntryException e) {
@@ -127,7 +127,7 @@ public final class BackupReader implements AutoCloseable {
         }
     }
 
-    private LogEntry follow(LogEntry entry) throws BackupException {
+    private LogEntry advance(LogEntry entry) throws BackupException {
         if (entry.index() != lastIndex + 1 || entry.term() < lastTerm || entry.timeMs() < lastTimeMs) {
             throw corrupt("entry " + entry.index() + " of term " + entry.term() + " follows " + lastIndex + " of term "
                     + lastTerm);
@@ -157,7 +157,7 @@ public final class BackupReader implements AutoCloseable {
                 cause);
     }
 
-    private void end() throws IOException {
+    private void verifyTrailer() throws IOException {
         long index = in.readLong();
         long term = in.readLong();
         int computed = (int) checked.getChecksum().getValue();

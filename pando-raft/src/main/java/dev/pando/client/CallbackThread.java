@@ -23,15 +23,15 @@ final class CallbackThread implements Executor {
                 0,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                task -> made(task, name),
+                task -> newThread(task, name),
                 (task, closed) -> task.run());
     }
 
-    private Thread made(Runnable task, String name) {
-        Thread made = new Thread(task, name);
-        made.setDaemon(true);
-        thread = made;
-        return made;
+    private Thread newThread(Runnable task, String name) {
+        Thread created = new Thread(task, name);
+        created.setDaemon(true);
+        thread = created;
+        return created;
     }
 
     boolean isCurrentThread() {

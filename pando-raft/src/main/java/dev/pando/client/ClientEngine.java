@@ -17,12 +17,13 @@ import dev.pando.client.request.PendingRequests;
 import dev.pando.client.tail.TailStream;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.PendingCalls;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +31,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +50,9 @@ final class ClientEngine implements FailoverConnection.Owner {
     private final PendingLimiter limiter;
 
     // Accessed only on the loop.
-    private final FailoverConnection link;
-    private final AppendCompleter outcomes;
-    private final ClientAppender appends;
+    private final FailoverConnection connection;
+    private final AppendCompleter completer;
+    private final ClientAppender appender;
     private final PendingRequests requests;
     private final Collection<LeaveRequest> leaveRequests = new ArrayList<>();
     private @Nullable CompletableFuture<FailoverConnection.Peer> connecting;
@@ -60,9 +60,8 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     // Accessed by any thread.
     private final ConcurrentLinkedQueue<ClientAppend> inbox = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isDrainDue = new AtomicBoolean();
-    private final Map<Long, CompletableFuture<?>> calls = new ConcurrentHashMap<>();
-    private final AtomicLong lastCall = new AtomicLong();
+    private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
+    private final PendingCalls calls = new PendingCalls();
     private final Set<TailStream> tails = ConcurrentHashMap.newKeySet();
 
     /** Set by the loop before it fails the pending calls. A thread that submits a call later fails that call itself. */
@@ -85,10 +84,10 @@ final class ClientEngine implements FailoverConnection.Owner {
         this.random = random;
         this.addresses = addresses;
         this.limiter = limiter;
-        this.link = new FailoverConnection(loop, transport, random, addresses, this);
-        this.outcomes = new AppendCompleter(limiter, callbacks);
-        this.appends = new ClientAppender(loop, link, random, this::nextRequestId, outcomes, sessionTtlMs);
-        this.requests = new PendingRequests(loop, link, this::nextRequestId, addresses);
+        this.connection = new FailoverConnection(loop, transport, random, addresses, this);
+        this.completer = new AppendCompleter(limiter, callbacks);
+        this.appender = new ClientAppender(loop, connection, random, this::nextRequestId, completer, sessionTtlMs);
+        this.requests = new PendingRequests(loop, connection, this::nextRequestId, addresses);
     }
 
     /**
@@ -98,24 +97,24 @@ final class ClientEngine implements FailoverConnection.Owner {
     CompletableFuture<FailoverConnection.Peer> connect(long timeoutNanos) {
         return call(connected -> {
             connecting = connected;
-            EventLoop.Timer limit = loop.schedule(
+            EventLoop.Timer timeout = loop.schedule(
                     timeoutNanos,
-                    () -> endConnecting("No member responded within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
-                            + " ms at " + addresses.given() + "."));
-            afterwards(connected, limit::cancel);
-            link.need();
+                    () -> failConnecting("No member responded within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
+                            + " ms at " + addresses.configured() + "."));
+            whenDone(connected, timeout::cancel);
+            connection.need();
         });
     }
 
     /** Queues an append. The caller must already have acquired capacity for it from the limiter. */
     void submit(ClientAppend append) {
         inbox.add(append);
-        if (isDrainDue.compareAndSet(false, true)) {
+        if (isDrainScheduled.compareAndSet(false, true)) {
             loop.execute(this::drain);
         }
         ClosedException why = closed;
         if (why != null) {
-            refuseInbox(why);
+            failInbox(why);
         }
     }
 
@@ -124,7 +123,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         boolean isWithdrawn = append.withdraw();
         if (isWithdrawn) {
             limiter.giveBack(append.payload().length);
-            loop.execute(() -> appends.forget(append));
+            loop.execute(() -> appender.forget(append));
         }
         return isWithdrawn;
     }
@@ -149,13 +148,13 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     /** Returns why pending commands are stalled, for error messages; empty if unknown. */
     String whyHalted() {
-        return appends.whyHalted();
+        return appender.whyHalted();
     }
 
     BufferedListener tail(long from, boolean follow) {
         TailStream tail = new TailStream(loop, transport, random, addresses, from, follow, tails::remove);
         tails.add(tail);
-        loop.execute(() -> tail.begin(addressOfPeer()));
+        loop.execute(() -> tail.start(peerAddress()));
         ClosedException why = closed;
         if (why != null) {
             tail.failListener("the client is closed.", why);
@@ -166,19 +165,18 @@ final class ClientEngine implements FailoverConnection.Owner {
     /** Makes the member that the client is, or was last, connected to leave its cluster. */
     CompletableFuture<@Nullable Void> leave() {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> left) -> {
-            FailoverConnection.Peer peer = link.peer();
+            FailoverConnection.Peer peer = connection.peer();
             if (peer == null) {
                 left.completeExceptionally(new NotDoneException("The client has never been connected."));
                 return;
             }
             LeaveRequest request = new LeaveRequest(loop, transport, random, addresses, requests, peer, left);
             leaveRequests.add(request);
-            afterwards(left, () -> leaveRequests.remove(request));
-            request.begin();
+            whenDone(left, () -> leaveRequests.remove(request));
+            request.connect();
         });
     }
 
-    /** Runs an admin operation. */
     CompletableFuture<@Nullable Void> runAdmin(AdminOperation operation) {
         return this.<@Nullable Void>call(
                 (CompletableFuture<@Nullable Void> result) -> requests.admin(operation, result));
@@ -199,68 +197,68 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     @Override
-    public boolean needsLink() {
-        return connecting != null || appends.needsLink() || !requests.isEmpty();
+    public boolean needsConnection() {
+        return connecting != null || appender.needsLink() || !requests.isEmpty();
     }
 
     @Override
-    public void up() {
+    public void onConnected() {
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
             connecting = null;
-            waiting.complete(link.peer());
+            waiting.complete(connection.peer());
         }
         requests.onConnected();
-        appends.linkUp();
+        appender.linkUp();
     }
 
     @Override
-    public void notReached() {
-        if (connecting != null && addresses.allRefused()) {
-            endConnecting("Every member rejected this client.");
+    public void onConnectFailed() {
+        if (connecting != null && addresses.allRejected()) {
+            failConnecting("Every member rejected this client.");
         }
     }
 
     @Override
-    public void down() {
+    public void onDisconnected() {
         requests.onDisconnected();
-        appends.linkDown();
+        appender.linkDown();
     }
 
     @Override
-    public void received(Packet packet) {
+    public void onPacket(Packet packet) {
         if (packet instanceof Packet.Appended appended) {
-            appends.received(appended);
+            appender.received(appended);
         } else if (packet instanceof Packet.CommandResults results) {
-            appends.received(results);
+            appender.received(results);
         } else if (packet instanceof Packet.AppendRefused refused) {
-            appends.received(refused);
+            appender.received(refused);
         } else if (packet instanceof Packet.SessionOpened opened) {
-            appends.received(opened);
+            appender.received(opened);
         } else if (packet instanceof Packet.Refused refused) {
             requests.onPacket(refused);
-            appends.received(refused);
+            appender.received(refused);
         } else {
             requests.onPacket(packet);
         }
-        outcomes.flush();
+        completer.flush();
     }
 
     private void drain() {
-        isDrainDue.set(false);
+        isDrainScheduled.set(false);
         ClosedException why = closed;
         if (why != null) {
-            refuseInbox(why);
+            failInbox(why);
             return;
         }
         for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
-            appends.add(append);
+            appender.add(append);
         }
-        link.need();
-        appends.proceed();
+        connection.need();
+        appender.proceed();
     }
 
-    private void endConnecting(String why) {
+    private void failConnecting(String why) {
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
             connecting = null;
@@ -277,22 +275,22 @@ final class ClientEngine implements FailoverConnection.Owner {
                 : new ClosedException("The client has stopped: " + cause, cause);
         closed = why;
         try {
-            refuseInbox(why);
-            appends.close("The client was closed.");
-            outcomes.flush();
+            failInbox(why);
+            appender.close("The client was closed.");
+            completer.flush();
             List.copyOf(leaveRequests).forEach(request -> request.fail("The client was closed."));
             requests.close(why);
             tails.forEach(tail -> tail.end("the client was closed."));
-            link.close();
+            connection.close();
         } finally {
-            calls.values().forEach(call -> call.completeExceptionally(why));
+            calls.stopped();
             limiter.close();
             loop.close();
         }
     }
 
     /** Fails the queued appends, none of which has been sent. */
-    private void refuseInbox(ClosedException why) {
+    private void failInbox(ClosedException why) {
         for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
             if (append.withdraw()) {
                 limiter.giveBack(append.payload().length);
@@ -301,8 +299,8 @@ final class ClientEngine implements FailoverConnection.Owner {
         }
     }
 
-    private @Nullable String addressOfPeer() {
-        FailoverConnection.Peer peer = link.peer();
+    private @Nullable String peerAddress() {
+        FailoverConnection.Peer peer = connection.peer();
         return peer == null ? null : peer.address();
     }
 
@@ -313,18 +311,12 @@ final class ClientEngine implements FailoverConnection.Owner {
     /** Runs a task on the loop that completes the returned future. The future fails if the client is closed. */
     private <T extends @Nullable Object> CompletableFuture<T> call(Consumer<CompletableFuture<T>> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        long number = lastCall.incrementAndGet();
-        calls.put(number, result);
-        afterwards(result, () -> calls.remove(number));
+        calls.add(result, () -> result.completeExceptionally(Objects.requireNonNull(closed)));
         loop.execute(() -> task.accept(result));
-        ClosedException why = closed;
-        if (why != null) {
-            result.completeExceptionally(why);
-        }
         return result;
     }
 
-    private static void afterwards(CompletableFuture<?> future, Runnable task) {
+    private static void whenDone(CompletableFuture<?> future, Runnable task) {
         CompletableFuture<?> unused = future.whenComplete((value, failure) -> task.run());
     }
 }

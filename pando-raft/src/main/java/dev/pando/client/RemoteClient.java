@@ -43,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,12 +54,14 @@ import org.slf4j.LoggerFactory;
  * synchronous methods. It owns the engine's thread, the callback thread and the transport.
  */
 public final class RemoteClient implements PandoClient {
+    /** The default timeout of blocking appends, commands and queries. */
+    static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private static final Logger LOG = LoggerFactory.getLogger(RemoteClient.class);
     private static final AtomicInteger CLIENT_COUNT = new AtomicInteger();
 
     private static final int MAX_PENDING = 1024;
     private static final long MAX_PENDING_BYTES = 16 << 20;
-    private static final long APPEND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long STATUS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long SHUTDOWN_TIMEOUT_MS = 5_000;
 
@@ -113,7 +116,7 @@ public final class RemoteClient implements PandoClient {
             KnownAddresses addresses, Duration timeout, Transport transport, RandomGenerator random) {
         RemoteClient client = new RemoteClient(addresses, transport, random);
         try {
-            client.maxEntryBytes = client.await(
+            client.maxEntryBytes = await(
                             client.engine.connect(TimeUnit.NANOSECONDS.convert(timeout)), "a connection to a member")
                     .maxEntryBytes();
             return client;
@@ -128,10 +131,10 @@ public final class RemoteClient implements PandoClient {
         ClientAppend append = ClientAppend.shared(payload);
         try {
             acquireCapacity(append, Long.MAX_VALUE);
-        } catch (RaftException refused) {
-            return CompletableFuture.failedFuture(refused);
+        } catch (RaftException rejected) {
+            return CompletableFuture.failedFuture(rejected);
         }
-        CompletableFuture<?> unused = append.result().whenComplete((where, failure) -> engine.withdraw(append));
+        CompletableFuture<?> unused = append.result().whenComplete((appended, failure) -> engine.withdraw(append));
         engine.submit(append);
         return append.result();
     }
@@ -139,29 +142,29 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Appended append(byte[] payload) {
         ClientAppend append = ClientAppend.waitedFor(payload);
-        return submit(append, append.result(), APPEND_TIMEOUT_NANOS);
+        return submit(append, append.result(), REQUEST_TIMEOUT_NANOS);
     }
 
     /** Submits an append and waits for its result. */
-    private <T> T submit(ClientAppend append, CompletableFuture<T> answer, long timeoutNanos) {
+    private <T> T submit(ClientAppend append, CompletableFuture<T> result, long timeoutNanos) {
         long deadline = System.nanoTime() + timeoutNanos;
         acquireCapacity(append, timeoutNanos);
         engine.submit(append);
         try {
-            return answer.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return result.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            throw unwrapped(e);
+            throw unwrap(e);
         } catch (TimeoutException e) {
-            String why = "No response arrived within " + seconds(timeoutNanos) + "." + engine.whyHalted()
+            String why = "No response arrived within " + formatDuration(timeoutNanos) + "." + engine.whyHalted()
                     + addresses.errors();
-            return giveUp(append, answer, why, e);
+            return abandon(append, result, why, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return giveUp(append, answer, "The thread was interrupted.", e);
+            return abandon(append, result, "The thread was interrupted.", e);
         }
     }
 
-    private static String seconds(long nanos) {
+    private static String formatDuration(long nanos) {
         long ms = TimeUnit.NANOSECONDS.toMillis(nanos);
         return ms % 1000 == 0 ? ms / 1000 + " s" : ms + " ms";
     }
@@ -186,8 +189,8 @@ public final class RemoteClient implements PandoClient {
         try {
             checkOpen();
             checkSize(pending);
-        } catch (RaftException refused) {
-            return CompletableFuture.failedFuture(refused);
+        } catch (RaftException rejected) {
+            return CompletableFuture.failedFuture(rejected);
         }
         if (!limiter.tryTake(command.length)) {
             return CompletableFuture.failedFuture(
@@ -205,11 +208,11 @@ public final class RemoteClient implements PandoClient {
     /** Queries a state machine and waits for the encoded result. */
     byte[] read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
         checkOpen();
-        CompletableFuture<byte[]> answer = engine.query(machine, query, consistency, APPEND_TIMEOUT_NANOS);
+        CompletableFuture<byte[]> result = engine.query(machine, query, consistency, REQUEST_TIMEOUT_NANOS);
         try {
-            return await(answer, "the result of a read");
+            return await(result, "the result of a read");
         } finally {
-            answer.cancel(false); // if the thread was interrupted
+            result.cancel(false); // if the thread was interrupted
         }
     }
 
@@ -257,15 +260,11 @@ public final class RemoteClient implements PandoClient {
     @Override
     public void leave() {
         checkOpen();
-        try {
-            engine.leave().get();
-        } catch (ExecutionException e) {
-            throw unwrapped(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OutcomeUnknownException(
-                    "The thread was interrupted while waiting for the member to leave. The member may still leave.", e);
-        }
+        await(
+                engine.leave(),
+                e -> new OutcomeUnknownException(
+                        "The thread was interrupted while waiting for the member to leave. The member may still leave.",
+                        e));
     }
 
     @Override
@@ -281,7 +280,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public CompletableFuture<Void> removeAsync(MemberId member) {
         Objects.requireNonNull(member);
-        return onCallbacks(engine.runAdmin(AdminOperation.removal(member)));
+        return runAdmin(AdminOperation.removal(member));
     }
 
     @Override
@@ -292,7 +291,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
         Objects.requireNonNull(wanted);
-        return onCallbacks(engine.runAdmin(AdminOperation.reconfiguration(wanted)));
+        return runAdmin(AdminOperation.reconfiguration(wanted));
     }
 
     @Override
@@ -307,42 +306,38 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync() {
-        return onCallbacks(engine.runAdmin(AdminOperation.transfer(null)));
+        return runAdmin(AdminOperation.transfer(null));
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
         Objects.requireNonNull(target);
-        return onCallbacks(engine.runAdmin(AdminOperation.transfer(target)));
+        return runAdmin(AdminOperation.transfer(target));
     }
 
-    /** Returns a copy of the future that completes on the callback thread, because the loop must never block. */
-    private CompletableFuture<Void> onCallbacks(CompletableFuture<@Nullable Void> answer) {
-        CompletableFuture<Void> given = new CompletableFuture<>();
-        CompletableFuture<?> unused = answer.whenCompleteAsync(
-                (done, failure) -> {
-                    if (failure == null) {
-                        given.complete(null);
-                    } else {
-                        given.completeExceptionally(failure);
-                    }
-                },
-                callbacks);
-        return given;
+    /** Starts an admin operation. The future completes on the callback thread, because the loop must never block. */
+    private CompletableFuture<Void> runAdmin(AdminOperation operation) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = engine.runAdmin(operation)
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            if (failure == null) {
+                                result.complete(null);
+                            } else {
+                                result.completeExceptionally(failure);
+                            }
+                        },
+                        callbacks);
+        return result;
     }
 
-    private static void awaitAdminOperation(CompletableFuture<Void> answer) {
-        try {
-            answer.get();
-        } catch (ExecutionException e) {
-            throw unwrapped(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OutcomeUnknownException(
-                    "The thread was interrupted while waiting for the response. The operation may have taken effect"
-                            + " or still may.",
-                    e);
-        }
+    private static void awaitAdminOperation(CompletableFuture<Void> result) {
+        await(
+                result,
+                e -> new OutcomeUnknownException(
+                        "The thread was interrupted while waiting for the response. The operation may have taken effect"
+                                + " or still may.",
+                        e));
     }
 
     @Override
@@ -376,7 +371,7 @@ public final class RemoteClient implements PandoClient {
             }
         } catch (TimeoutException e) {
             throw new NotDoneException(
-                    "The request was not sent: too many appends were pending for " + seconds(timeoutNanos) + "."
+                    "The request was not sent: too many appends were pending for " + formatDuration(timeoutNanos) + "."
                             + engine.whyHalted()
                             + addresses.errors(),
                     e);
@@ -388,13 +383,13 @@ public final class RemoteClient implements PandoClient {
 
     private void checkSize(ClientAppend append) {
         int size = append.payload().length;
-        int bound = maxEntryBytes;
-        if (size > bound) {
-            throw ClientAppend.tooLarge(size, bound);
+        int maxBytes = maxEntryBytes;
+        if (size > maxBytes) {
+            throw ClientAppend.tooLarge(size, maxBytes);
         }
     }
 
-    private <T> T giveUp(ClientAppend append, CompletableFuture<T> result, String why, Exception cause) {
+    private <T> T abandon(ClientAppend append, CompletableFuture<T> result, String why, Exception cause) {
         if (engine.withdraw(append)) {
             throw new NotDoneException(why + " The request was not sent.", cause);
         }
@@ -404,18 +399,27 @@ public final class RemoteClient implements PandoClient {
         throw new OutcomeUnknownException(why + " The request was sent and may still be committed.", cause);
     }
 
-    private <T> T await(CompletableFuture<T> answer, String forWhat) {
+    /** Waits for a call that has no side effects. */
+    private static <T> T await(CompletableFuture<T> result, String forWhat) {
+        return await(
+                result,
+                e -> new InterruptedOperationException(
+                        "The thread was interrupted while waiting for " + forWhat + ".", e));
+    }
+
+    private static <T extends @Nullable Object> T await(
+            CompletableFuture<T> result, Function<InterruptedException, RaftException> onInterrupt) {
         try {
-            return answer.get();
+            return result.get();
         } catch (ExecutionException e) {
-            throw unwrapped(e);
+            throw unwrap(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedOperationException("The thread was interrupted while waiting for " + forWhat + ".", e);
+            throw onInterrupt.apply(e);
         }
     }
 
-    private static RuntimeException unwrapped(ExecutionException e) {
+    private static RuntimeException unwrap(ExecutionException e) {
         if (e.getCause() instanceof RaftException known) {
             return known;
         }

@@ -10,10 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** A {@link Machine} handle that accesses a cluster's state machine through a client. */
+/** A {@link Machine} handle that accesses a cluster's state machine through a client. Thread-safe. */
 final class RemoteMachine<C, R> implements Machine<C, R> {
-    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     private final MachineType<C, R> type;
     private final RemoteClient client;
 
@@ -29,7 +27,7 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
 
     @Override
     public R submit(C command) {
-        return submit(command, LIMIT_NANOS);
+        return submit(command, RemoteClient.REQUEST_TIMEOUT_NANOS);
     }
 
     @Override
@@ -55,15 +53,15 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
 
     @Override
     public R read(C query, Consistency consistency) {
-        byte[] answer = client.read(type, type.commands().encode(query), consistency);
-        return type.results().decode(answer);
+        byte[] encoded = client.read(type, type.commands().encode(query), consistency);
+        return type.results().decode(encoded);
     }
 
     @Override
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
-        CompletableFuture<byte[]> answer =
+        CompletableFuture<byte[]> encoded =
                 client.readAsync(type, type.commands().encode(query), consistency);
-        return decoded(answer, type.results()::decode, client.callbacks());
+        return decoded(encoded, type.results()::decode, client.callbacks());
     }
 
     /** Decodes a command's result, or throws the command's rejection. */

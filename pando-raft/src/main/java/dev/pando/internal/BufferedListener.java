@@ -145,24 +145,24 @@ public final class BufferedListener implements Listener {
     @Override
     public Iterator<Entry> iterator() {
         return new Iterator<>() {
-            private @Nullable Entry ahead;
+            private @Nullable Entry lookahead;
 
             @Override
             public boolean hasNext() {
-                if (ahead == null) {
-                    ahead = isClosed() ? null : awaitUnlessClosed();
+                if (lookahead == null) {
+                    lookahead = isClosed() ? null : awaitUnlessClosed();
                 }
-                return ahead != null;
+                return lookahead != null;
             }
 
             @Override
             public Entry next() {
-                Entry entry = hasNext() ? ahead : null;
+                Entry entry = hasNext() ? lookahead : null;
                 if (entry == null) {
                     throw new NoSuchElementException(
                             isClosed() ? "The listener is closed." : "The entry stream has ended.");
                 }
-                ahead = null;
+                lookahead = null;
                 return entry;
             }
         };

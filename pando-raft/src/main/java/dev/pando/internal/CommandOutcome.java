@@ -18,14 +18,14 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection) {
     private static final byte REJECTED = 1;
 
     /** The shared encoding of an empty result, which is common. */
-    private static final byte[] NOTHING = {RESULT};
+    private static final byte[] EMPTY_RESULT = {RESULT};
 
     /** Encodes the outcome for the cache that answers retries. */
     public byte[] encode(Codec<R> codec) {
         R result = value;
         byte[] content = result == null ? String.valueOf(rejection).getBytes(UTF_8) : codec.encode(result);
         if (content.length == 0 && result != null) {
-            return NOTHING;
+            return EMPTY_RESULT;
         }
         byte[] encoded = new byte[content.length + 1];
         encoded[0] = result == null ? REJECTED : RESULT;

@@ -32,12 +32,12 @@ public final class Futures {
         } catch (TimeoutException e) {
             throw onTimeout.get();
         } catch (ExecutionException e) {
-            throw thrown(e.getCause());
+            throw unwrap(e.getCause());
         }
     }
 
     /** Returns the exception to throw for a failed future, with the waiting thread's stack attached. */
-    private static RuntimeException thrown(@Nullable Throwable cause) {
+    private static RuntimeException unwrap(@Nullable Throwable cause) {
         if (cause instanceof RuntimeException unchecked) {
             unchecked.addSuppressed(new Waited());
             return unchecked;

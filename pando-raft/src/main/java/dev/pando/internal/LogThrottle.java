@@ -8,17 +8,17 @@ public final class LogThrottle {
     private static final long FIRST_INTERVAL_NANOS = 60_000_000_000L;
     private static final long MAX_INTERVAL_NANOS = 60 * FIRST_INTERVAL_NANOS;
 
-    private final EventLoop node;
+    private final EventLoop loop;
     private long intervalNanos;
     private long loggedNanos;
 
-    public LogThrottle(EventLoop node) {
-        this.node = node;
+    public LogThrottle(EventLoop loop) {
+        this.loop = loop;
     }
 
     /** Whether to log now. A true result counts as having logged. */
     public boolean isDue() {
-        long now = node.nanoTime();
+        long now = loop.nanoTime();
         if (intervalNanos != 0 && now - loggedNanos < intervalNanos) {
             return false;
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A hash map with unboxed {@code long} keys, for lookups that happen once per log entry. Uses open addressing with
- * linear probing. The order of the values is unspecified.
+ * linear probing. The order of the values is unspecified. Not thread-safe.
  */
 public final class LongMap<V> {
     private static final int INITIAL_SLOTS = 16;
@@ -19,7 +19,7 @@ public final class LongMap<V> {
      * The secret odd multiplier of multiply-shift hashing, so that a client cannot choose colliding keys. It affects
      * only slot positions.
      */
-    private final long spread = new SplittableRandom().nextLong() | 1;
+    private final long multiplier = new SplittableRandom().nextLong() | 1;
 
     private long[] keys = new long[INITIAL_SLOTS];
 
@@ -34,25 +34,25 @@ public final class LongMap<V> {
 
     @SuppressWarnings("unchecked") // only put adds any
     public @Nullable V get(long key) {
-        return (V) values[place(key)];
+        return (V) values[findSlot(key)];
     }
 
     /** Stores the value, replacing any previous one. */
     public void put(long key, V value) {
         if (2 * (size + 1) > values.length) {
-            grow();
+            rehash(2 * values.length, any -> false);
         }
-        int place = place(key);
-        size += values[place] == null ? 1 : 0;
-        keys[place] = key;
-        values[place] = Objects.requireNonNull(value);
+        int slot = findSlot(key);
+        size += values[slot] == null ? 1 : 0;
+        keys[slot] = key;
+        values[slot] = Objects.requireNonNull(value);
     }
 
     /** Removes and returns the key's value, or returns null if there is none. */
     public @Nullable V remove(long key) {
         @Nullable V removed = get(key);
         if (removed != null) {
-            removeAt(place(key));
+            removeAt(findSlot(key));
         }
         return removed;
     }
@@ -75,62 +75,52 @@ public final class LongMap<V> {
     }
 
     /** Tests each value once. The predicate must not access this map. */
+    public void removeIf(Predicate<? super V> shouldRemove) {
+        rehash(values.length, shouldRemove);
+    }
+
     @SuppressWarnings("unchecked") // only put adds any
-    public void removeIf(Predicate<? super V> isGone) {
-        long[] keysBefore = keys;
-        @Nullable Object[] before = values;
-        keys = new long[keysBefore.length];
-        values = new @Nullable Object[before.length];
+    private void rehash(int slots, Predicate<? super V> shouldRemove) {
+        long[] oldKeys = keys;
+        @Nullable Object[] oldValues = values;
+        keys = new long[slots];
+        values = new @Nullable Object[slots];
         size = 0;
-        for (int i = 0; i < before.length; i++) {
-            Object value = before[i];
-            if (value != null && !isGone.test((V) value)) {
-                put(keysBefore[i], (V) value);
+        for (int i = 0; i < oldValues.length; i++) {
+            Object value = oldValues[i];
+            if (value != null && !shouldRemove.test((V) value)) {
+                put(oldKeys[i], (V) value);
             }
         }
     }
 
     /** Returns the slot that holds the key, or would hold it. */
-    private int place(long key) {
-        int place = home(key);
-        while (values[place] != null && keys[place] != key) {
-            place = next(place);
+    private int findSlot(long key) {
+        int slot = hash(key);
+        while (values[slot] != null && keys[slot] != key) {
+            slot = next(slot);
         }
-        return place;
+        return slot;
     }
 
-    private int home(long key) {
-        return (int) ((key * spread) >>> (Long.SIZE - Integer.numberOfTrailingZeros(values.length)));
+    private int hash(long key) {
+        return (int) ((key * multiplier) >>> (Long.SIZE - Integer.numberOfTrailingZeros(values.length)));
     }
 
-    private int next(int place) {
-        return (place + 1) & (values.length - 1);
+    private int next(int slot) {
+        return (slot + 1) & (values.length - 1);
     }
 
     /** Empties a slot and shifts the following keys back, so that no probe sequence has a gap. */
     private void removeAt(int hole) {
         size--;
         values[hole] = null;
-        for (int place = next(hole); values[place] != null; place = next(place)) {
-            Object moved = values[place];
-            values[place] = null;
-            int better = place(keys[place]);
-            keys[better] = keys[place];
-            values[better] = moved;
-        }
-    }
-
-    @SuppressWarnings("unchecked") // only put adds any
-    private void grow() {
-        long[] keysBefore = keys;
-        @Nullable Object[] before = values;
-        keys = new long[2 * keysBefore.length];
-        values = new @Nullable Object[2 * before.length];
-        size = 0;
-        for (int i = 0; i < before.length; i++) {
-            if (before[i] != null) {
-                put(keysBefore[i], (V) before[i]);
-            }
+        for (int slot = next(hole); values[slot] != null; slot = next(slot)) {
+            Object moved = values[slot];
+            values[slot] = null;
+            int newSlot = findSlot(keys[slot]);
+            keys[newSlot] = keys[slot];
+            values[newSlot] = moved;
         }
     }
 }

@@ -6,46 +6,46 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tracks calls that wait for a member's response, and fails them if the member stops first. Completed calls are
+ * Tracks the pending calls of a member or client, and fails them if it stops first. Completed calls are
  * forgotten. Thread-safe.
  */
 public final class PendingCalls {
     // Guarded by this. Insertion-ordered, so that simulated runs are deterministic.
-    private final Map<Long, Runnable> waiting = new LinkedHashMap<>();
+    private final Map<Long, Runnable> pending = new LinkedHashMap<>();
 
-    private long lastNumber;
+    private long lastId;
     private boolean hasStopped;
 
-    /** @param ifStopped completes the future when the member stops */
+    /** @param ifStopped completes the future when the member or client stops */
     public void add(CompletableFuture<?> future, Runnable ifStopped) {
         boolean isLate;
-        long number;
+        long id;
         synchronized (this) {
             isLate = hasStopped;
-            number = ++lastNumber;
+            id = ++lastId;
             if (!isLate) {
-                waiting.put(number, ifStopped);
+                pending.put(id, ifStopped);
             }
         }
         if (isLate) {
             ifStopped.run();
             return;
         }
-        CompletableFuture<?> unused = future.whenComplete((value, failure) -> remove(number));
+        CompletableFuture<?> unused = future.whenComplete((value, failure) -> remove(id));
     }
 
-    private synchronized void remove(long number) {
-        waiting.remove(number);
+    private synchronized void remove(long id) {
+        pending.remove(id);
     }
 
-    /** Fails all pending and later calls because the member has stopped. */
+    /** Fails all pending and later calls because the member or client has stopped. */
     public void stopped() {
-        List<Runnable> left;
+        List<Runnable> remaining;
         synchronized (this) {
             hasStopped = true;
-            left = List.copyOf(waiting.values());
-            waiting.clear();
+            remaining = List.copyOf(pending.values());
+            pending.clear();
         }
-        left.forEach(Runnable::run);
+        remaining.forEach(Runnable::run);
     }
 }

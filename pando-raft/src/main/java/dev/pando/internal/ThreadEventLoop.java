@@ -21,13 +21,13 @@ public final class ThreadEventLoop implements EventLoop {
     private static final long MAX_ADMITTED_BYTES = 64 << 20;
 
     /** How many batches a calling thread runs before the loop's own thread takes over. */
-    private static final int LENT_TURNS = 4;
+    private static final int MAX_CALLER_BATCHES = 4;
 
     /** More than a century, yet short enough that the difference of two due times does not overflow. */
     private static final long MAX_DELAY_NANOS = Long.MAX_VALUE / 2;
 
     /** The loop that the current thread belongs to, if any. */
-    private static final ThreadLocal<@Nullable ThreadEventLoop> OWN = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable ThreadEventLoop> CURRENT = new ThreadLocal<>();
 
     private final Consumer<Throwable> onFailure;
     private final Thread thread;
@@ -37,10 +37,10 @@ public final class ThreadEventLoop implements EventLoop {
 
     // Guarded by lock.
     private ArrayDeque<Runnable> queue = new ArrayDeque<>();
-    private final PriorityQueue<Scheduled> timers = new PriorityQueue<>();
+    private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>();
     private long admittedBytes;
     private int blockedCallers;
-    private long timersMade;
+    private long nextTimerOrder;
     private boolean closed;
 
     /** The thread that is running tasks now. */
@@ -50,7 +50,7 @@ public final class ThreadEventLoop implements EventLoop {
     private boolean asleep;
 
     /** The timer at which the thread will wake up. Valid only while it is asleep. */
-    private @Nullable Scheduled awaited;
+    private @Nullable ScheduledTask wakeUpTimer;
 
     // Accessed only by the runner.
     private ArrayDeque<Runnable> batch = new ArrayDeque<>();
@@ -91,25 +91,25 @@ public final class ThreadEventLoop implements EventLoop {
 
     @Override
     public void executeHere(Runnable task) {
-        boolean runs;
+        boolean hasBatch;
         lock.lock();
         try {
             if (closed) {
                 return;
             }
             queue.add(task);
-            runs = begin();
+            hasBatch = tryAcquireBatch();
         } finally {
             lock.unlock();
         }
-        if (runs) {
-            lend();
+        if (hasBatch) {
+            runOnCaller();
         }
     }
 
     @Override
     public void admit(long bytes, Runnable task) {
-        boolean runs;
+        boolean hasBatch;
         lock.lock();
         try {
             blockedCallers++;
@@ -121,13 +121,13 @@ public final class ThreadEventLoop implements EventLoop {
                 return;
             }
             admittedBytes += bytes;
-            queue.add(new Admitted(bytes, task));
-            runs = begin();
+            queue.add(new AdmittedTask(bytes, task));
+            hasBatch = tryAcquireBatch();
         } finally {
             lock.unlock();
         }
-        if (runs) {
-            lend();
+        if (hasBatch) {
+            runOnCaller();
         }
     }
 
@@ -136,7 +136,7 @@ public final class ThreadEventLoop implements EventLoop {
         lock.lock();
         try {
             long atNanos = nanoTime() + Math.min(Math.max(0, delayNanos), MAX_DELAY_NANOS);
-            Scheduled timer = new Scheduled(atNanos, timersMade++, task);
+            ScheduledTask timer = new ScheduledTask(atNanos, nextTimerOrder++, task);
             if (!closed) {
                 timers.add(timer);
                 if (runner == null) {
@@ -174,24 +174,24 @@ public final class ThreadEventLoop implements EventLoop {
     }
 
     private void run() {
-        OWN.set(this);
+        CURRENT.set(this);
         while (awaitTasks()) {
             runBatch();
         }
     }
 
-    /** Runs the batch that the calling thread has claimed, and a few of the batches that follow. */
-    private void lend() {
-        boolean goesOn = true;
-        for (int turn = 1; goesOn; turn++) {
+    /** Runs the batch that the calling thread has acquired, and a few of the batches that follow. */
+    private void runOnCaller() {
+        boolean hasBatch = true;
+        for (int batches = 1; hasBatch; batches++) {
             runBatch();
-            boolean isEnough = turn == LENT_TURNS || isOwnLoopWaiting();
+            boolean mustReturn = batches == MAX_CALLER_BATCHES || ownLoopHasTasks();
             lock.lock();
             try {
-                end();
-                goesOn = !isEnough && begin();
-                if (!goesOn) {
-                    wakeForWhatIsLeft();
+                releaseBatch();
+                hasBatch = !mustReturn && tryAcquireBatch();
+                if (!hasBatch) {
+                    wakeForRemainingWork();
                 }
             } finally {
                 lock.unlock();
@@ -200,12 +200,12 @@ public final class ThreadEventLoop implements EventLoop {
     }
 
     /** Whether the calling thread's own loop has queued tasks. */
-    private static boolean isOwnLoopWaiting() {
-        ThreadEventLoop own = OWN.get();
-        return own != null && own.isWaiting();
+    private static boolean ownLoopHasTasks() {
+        ThreadEventLoop own = CURRENT.get();
+        return own != null && own.hasQueuedTasks();
     }
 
-    private boolean isWaiting() {
+    private boolean hasQueuedTasks() {
         lock.lock();
         try {
             return !queue.isEmpty();
@@ -233,15 +233,15 @@ public final class ThreadEventLoop implements EventLoop {
         }
     }
 
-    /** Waits until the loop's thread has claimed a batch. Returns false once the loop is closed. */
+    /** Waits until the loop's thread has acquired a batch. Returns false once the loop is closed. */
     private boolean awaitTasks() {
         lock.lock();
         try {
             if (runner == thread) {
-                end();
+                releaseBatch();
             }
             while (!closed) {
-                if (begin()) {
+                if (tryAcquireBatch()) {
                     return true;
                 }
                 sleep();
@@ -255,11 +255,11 @@ public final class ThreadEventLoop implements EventLoop {
     /** Sleeps until there is work. Ignores timers while another thread is the runner. */
     private void sleep() {
         asleep = true;
-        awaited = runner == null ? timers.peek() : null;
+        wakeUpTimer = runner == null ? timers.peek() : null;
         try {
-            long left = awaited == null ? Long.MAX_VALUE : awaited.atNanos - nanoTime();
-            while (asleep && left > 0) {
-                left = wake.awaitNanos(left);
+            long leftNanos = wakeUpTimer == null ? Long.MAX_VALUE : wakeUpTimer.atNanos - nanoTime();
+            while (asleep && leftNanos > 0) {
+                leftNanos = wake.awaitNanos(leftNanos);
             }
         } catch (InterruptedException e) {
             // A loop ends by being closed, so it ignores interrupts.
@@ -275,13 +275,13 @@ public final class ThreadEventLoop implements EventLoop {
     }
 
     private void wakeForTimers() {
-        Scheduled first = timers.peek();
-        if (first != null && (awaited == null || first.compareTo(awaited) < 0)) {
+        ScheduledTask first = timers.peek();
+        if (first != null && (wakeUpTimer == null || first.compareTo(wakeUpTimer) < 0)) {
             wakeThread();
         }
     }
 
-    private void wakeForWhatIsLeft() {
+    private void wakeForRemainingWork() {
         if (queue.isEmpty()) {
             wakeForTimers();
         } else {
@@ -289,8 +289,8 @@ public final class ThreadEventLoop implements EventLoop {
         }
     }
 
-    /** Claims all runnable tasks, due timers first, for the calling thread. Returns false if it got none. */
-    private boolean begin() {
+    /** Acquires all runnable tasks, due timers first, for the calling thread. Returns false if it got none. */
+    private boolean tryAcquireBatch() {
         if (runner != null || closed) {
             return false;
         }
@@ -299,14 +299,14 @@ public final class ThreadEventLoop implements EventLoop {
             return false;
         }
         runner = Thread.currentThread();
-        ArrayDeque<Runnable> done = batch;
+        ArrayDeque<Runnable> empty = batch;
         batch = queue;
-        queue = done;
+        queue = empty;
         return true;
     }
 
-    /** Releases the claim after the calling thread has run its batch. */
-    private void end() {
+    /** Lets another thread become the runner, after the calling thread has run its batch. */
+    private void releaseBatch() {
         runner = null;
         if (releasedBytes > 0) {
             admittedBytes -= releasedBytes;
@@ -319,11 +319,11 @@ public final class ThreadEventLoop implements EventLoop {
 
     /** Puts due timers at the front of the queue, earliest first. */
     private void addDueTimers() {
-        Scheduled next = timers.peek();
+        ScheduledTask next = timers.peek();
         if (next == null || !next.isDue(nanoTime())) {
             return;
         }
-        List<Scheduled> due = new ArrayList<>();
+        List<ScheduledTask> due = new ArrayList<>();
         for (; next != null && next.isDue(nanoTime()); next = timers.peek()) {
             due.add(timers.remove());
         }
@@ -332,11 +332,11 @@ public final class ThreadEventLoop implements EventLoop {
         }
     }
 
-    private final class Admitted implements Runnable {
+    private final class AdmittedTask implements Runnable {
         private final long bytes;
         private final Runnable task;
 
-        Admitted(long bytes, Runnable task) {
+        AdmittedTask(long bytes, Runnable task) {
             this.bytes = bytes;
             this.task = task;
         }
@@ -348,13 +348,13 @@ public final class ThreadEventLoop implements EventLoop {
         }
     }
 
-    private final class Scheduled implements Timer, Runnable, Comparable<Scheduled> {
+    private final class ScheduledTask implements Timer, Runnable, Comparable<ScheduledTask> {
         private final long atNanos;
         private final long order;
         private final Runnable task;
         private volatile boolean cancelled;
 
-        Scheduled(long atNanos, long order, Runnable task) {
+        ScheduledTask(long atNanos, long order, Runnable task) {
             this.atNanos = atNanos;
             this.order = order;
             this.task = task;
@@ -383,7 +383,7 @@ public final class ThreadEventLoop implements EventLoop {
         }
 
         @Override
-        public int compareTo(Scheduled other) {
+        public int compareTo(ScheduledTask other) {
             int byTime = Long.signum(atNanos - other.atNanos);
             return byTime != 0 ? byTime : Long.compare(order, other.order);
         }

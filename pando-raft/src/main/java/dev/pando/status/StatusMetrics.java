@@ -9,7 +9,7 @@ import java.util.Map;
  * keeps versions with different metrics compatible: the reader ignores unknown names and uses -1 for missing ones.
  */
 final class StatusMetrics {
-    static final long UNKNOWN = -1;
+    private static final long UNKNOWN = -1;
 
     private StatusMetrics() {}
 

@@ -60,6 +60,6 @@ final class TransferMutants {
                     "A client whose answer is lost asks again for a transfer to anybody, and leadership moves on once more.",
                     RAFT.edit(
                             "admin/AdminRetryState",
-                            "return isAsked && !operation.isRepeatable() ? unknown(why) : null;",
+                            "return wasAwaiting && !operation.isRepeatable() ? outcomeUnknown(why) : null;",
                             "return null;")));
 }

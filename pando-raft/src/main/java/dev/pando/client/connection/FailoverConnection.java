@@ -62,7 +62,7 @@ public final class FailoverConnection {
     private String lastTried = "";
 
     /** The number of connections that closed or failed to open since a packet was last received. */
-    private int failuresInARow;
+    private int consecutiveFailures;
 
     private boolean closed;
 
@@ -72,20 +72,20 @@ public final class FailoverConnection {
          * Returns whether a response is due or there is something to send. While true, the connection is kept open and
          * the member must stay responsive.
          */
-        boolean needsLink();
+        boolean needsConnection();
 
         /** Called when a member is connected, so that the owner can send its pending requests. */
-        void up();
+        void onConnected();
 
-        void received(Packet packet);
+        void onPacket(Packet packet);
 
         /**
          * Called when a connection attempt fails. {@link KnownAddresses} has the reason, and another attempt follows.
          */
-        default void notReached() {}
+        default void onConnectFailed() {}
 
         /** Called when the connection is lost. Packets sent on it may or may not have arrived. */
-        void down();
+        void onDisconnected();
     }
 
     /** A member's address, and the details from its handshake. */
@@ -162,52 +162,52 @@ public final class FailoverConnection {
         lastTried = address;
         Attempt attempt = new Attempt(address);
         current = attempt;
-        attempt.begin();
+        attempt.start();
     }
 
     private String nextAddress() {
-        String wanted = preferred;
+        String address = preferred;
         preferred = null;
-        if (wanted != null) {
-            return wanted;
+        if (address != null) {
+            return address;
         }
         List<String> all = addresses.all();
         return all.get((all.indexOf(lastTried) + 1) % all.size());
     }
 
     /** Handles a connection that closed or failed to open. */
-    private void ended(Attempt attempt, CloseReason reason) {
+    private void onClosed(Attempt attempt, CloseReason reason) {
         LOG.debug("No connection to {}: {}", attempt.address, reason.detail());
         attempt.cancelTimer();
         current = null;
-        failuresInARow++;
-        addresses.failed(attempt.address, reason);
+        consecutiveFailures++;
+        addresses.recordFailure(attempt.address, reason);
         if (attempt.isUp) {
-            owner.down();
+            owner.onDisconnected();
         } else {
-            owner.notReached();
+            owner.onConnectFailed();
         }
-        if (!closed && current == null && backoffTimer == null && owner.needsLink()) {
+        if (!closed && current == null && backoffTimer == null && owner.needsConnection()) {
             tryNextAddress();
         }
     }
 
     /** Tries the next address, immediately or, if all addresses have failed in a row, after a back-off. */
     private void tryNextAddress() {
-        if (failuresInARow < addresses.all().size()) {
+        if (consecutiveFailures < addresses.all().size()) {
             connect();
             return;
         }
         backoffTimer = loop.schedule(backoff.nextDelayNanos(), () -> {
             backoffTimer = null;
-            if (owner.needsLink()) {
+            if (owner.needsConnection()) {
                 connect();
             }
         });
     }
 
     private long connectTimeoutNanos() {
-        int rounds = failuresInARow / addresses.all().size();
+        int rounds = consecutiveFailures / addresses.all().size();
         return Math.min(MAX_CONNECT_TIMEOUT_NANOS, INITIAL_CONNECT_TIMEOUT_NANOS << Math.min(rounds, 8));
     }
 
@@ -227,7 +227,7 @@ public final class FailoverConnection {
             this.address = address;
         }
 
-        void begin() {
+        void start() {
             long timeoutNanos = connectTimeoutNanos();
             timer = loop.schedule(
                     timeoutNanos,
@@ -252,14 +252,14 @@ public final class FailoverConnection {
 
         void drop(String why) {
             connection().close();
-            ended(this, new CloseReason(CloseReason.Kind.LOST, why));
+            onClosed(this, new CloseReason(CloseReason.Kind.LOST, why));
         }
 
         @Override
         public void opened(Connection opened, Verdict.Welcome welcome) {
             loop.execute(() -> {
                 if (current == this) {
-                    welcomed(welcome);
+                    onHandshake(welcome);
                 }
             });
         }
@@ -274,23 +274,23 @@ public final class FailoverConnection {
         }
 
         @Override
-        public void closed(Connection gone, CloseReason reason) {
+        public void closed(Connection closedConnection, CloseReason reason) {
             loop.execute(() -> {
                 if (current == this) {
-                    ended(this, reason);
+                    onClosed(this, reason);
                 }
             });
         }
 
-        private void welcomed(Verdict.Welcome welcome) {
+        private void onHandshake(Verdict.Welcome welcome) {
             ClusterId known = addresses.cluster();
             ClusterId found = welcome.cluster();
             if (found.equals(ClusterId.UNKNOWN)) {
-                refuse("The member at " + address + " does not belong to any cluster yet.");
+                reject("The member at " + address + " does not belong to any cluster yet.");
                 return;
             }
             if (!known.equals(ClusterId.UNKNOWN) && !known.equals(found)) {
-                refuse("The member at " + address + " belongs to cluster " + found + ", not to " + known + ".");
+                reject("The member at " + address + " belongs to cluster " + found + ", not to " + known + ".");
                 return;
             }
             addresses.setCluster(found);
@@ -300,19 +300,19 @@ public final class FailoverConnection {
             lastActivityNanos = loop.nanoTime();
             timer = loop.schedule(TICK_NANOS, this::tick);
             send(PING_PACKET);
-            owner.up();
+            owner.onConnected();
         }
 
-        private void refuse(String why) {
+        private void reject(String why) {
             connection().close();
-            ended(this, new CloseReason(CloseReason.Kind.REFUSED, why));
+            onClosed(this, new CloseReason(CloseReason.Kind.REFUSED, why));
         }
 
         private void onPacket(Packet packet) {
             lastActivityNanos = loop.nanoTime();
-            failuresInARow = 0;
+            consecutiveFailures = 0;
             backoff.reset();
-            addresses.worked(address);
+            addresses.clearFailure(address);
             if (packet instanceof Packet.StatusReply status) {
                 addresses.learn(status);
                 if (status.requestId() == PING) {
@@ -326,7 +326,7 @@ public final class FailoverConnection {
                     return;
                 }
             }
-            owner.received(packet);
+            owner.onPacket(packet);
         }
 
         /** Detects a dead member or a network partition: pings an unresponsive member, and eventually drops it. */
@@ -335,7 +335,7 @@ public final class FailoverConnection {
             long queued = connection().queuedBytes();
             boolean isSending = queued != queuedAtLastTick;
             queuedAtLastTick = queued;
-            if (isSending || !owner.needsLink()) {
+            if (isSending || !owner.needsConnection()) {
                 lastActivityNanos = loop.nanoTime();
                 return;
             }

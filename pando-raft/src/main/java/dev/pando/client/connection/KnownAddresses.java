@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * learned from members are replaced by each newer roster. Confined to the loop, except for {@link #errors}.
  */
 public final class KnownAddresses {
-    private final List<String> given;
+    private final List<String> configured;
     private final Set<String> learned = new LinkedHashSet<>();
 
     /** The latest failure of each address, cleared when a packet arrives from that address. */
@@ -36,11 +36,11 @@ public final class KnownAddresses {
     /** The latest errors of all addresses, for error messages. Written by the loop, read by any thread. */
     private volatile String errors = "";
 
-    public KnownAddresses(List<String> given) {
-        if (given.isEmpty()) {
+    public KnownAddresses(List<String> configured) {
+        if (configured.isEmpty()) {
             throw new IllegalArgumentException("At least one member address is required, as HOST:PORT.");
         }
-        this.given = given.stream()
+        this.configured = configured.stream()
                 .map(Address::parse)
                 .map(Address::toString)
                 .distinct()
@@ -48,13 +48,13 @@ public final class KnownAddresses {
     }
 
     /** Returns the configured addresses, for error messages. Thread-safe. */
-    public String given() {
-        return String.join(", ", given);
+    public String configured() {
+        return String.join(", ", configured);
     }
 
     /** Returns all addresses, without duplicates, in the order in which they are tried. */
     List<String> all() {
-        Set<String> all = new LinkedHashSet<>(given);
+        Set<String> all = new LinkedHashSet<>(configured);
         all.addAll(learned);
         return new ArrayList<>(all);
     }
@@ -64,8 +64,8 @@ public final class KnownAddresses {
         return cluster;
     }
 
-    void setCluster(ClusterId found) {
-        cluster = found;
+    void setCluster(ClusterId id) {
+        cluster = id;
     }
 
     /** Learns the members' addresses from a status. */
@@ -81,8 +81,8 @@ public final class KnownAddresses {
     }
 
     /** Learns the leader's address from a rejection. */
-    void learn(Packet.Refusal refusal) {
-        String leader = refusal.leader();
+    void learn(Packet.Refusal rejection) {
+        String leader = rejection.leader();
         if (leader != null) {
             learned.add(leader);
         }
@@ -94,20 +94,20 @@ public final class KnownAddresses {
                 && status.members().stream().noneMatch(m -> m.id().equals(member));
     }
 
-    void failed(String address, CloseReason reason) {
+    void recordFailure(String address, CloseReason reason) {
         failures.put(address, reason);
         updateErrors();
     }
 
-    void worked(String address) {
+    void clearFailure(String address) {
         if (failures.remove(address) != null) {
             updateErrors();
         }
     }
 
     /** Returns whether every configured address has rejected the client permanently. */
-    public boolean allRefused() {
-        return given.stream().allMatch(address -> {
+    public boolean allRejected() {
+        return configured.stream().allMatch(address -> {
             CloseReason reason = failures.get(address);
             return reason != null && (reason.isRefusedForGood() || reason.kind() == CloseReason.Kind.PROTOCOL);
         });

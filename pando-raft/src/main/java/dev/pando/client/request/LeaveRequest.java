@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
  * on the client's event loop.
  */
 public final class LeaveRequest implements ConnectionHandler {
-    static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(90);
-
-    private static final long REQUEST = 1;
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
+    private static final long REQUEST_ID = 1;
     private static final long ROSTER_CHECK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final EventLoop loop;
@@ -35,9 +34,9 @@ public final class LeaveRequest implements ConnectionHandler {
     private final KnownAddresses addresses;
     private final PendingRequests requests;
     private final FailoverConnection.Peer member;
-    private final CompletableFuture<@Nullable Void> done;
+    private final CompletableFuture<@Nullable Void> result;
     private final Backoff backoff;
-    private final EventLoop.Timer limit;
+    private final EventLoop.Timer timeout;
 
     private @Nullable Connection connection;
 
@@ -46,7 +45,7 @@ public final class LeaveRequest implements ConnectionHandler {
 
     private String lastError = "";
 
-    /** @param done completed on the loop, so dependent actions must not block */
+    /** @param result completed on the loop, so dependent actions must not block */
     public LeaveRequest(
             EventLoop loop,
             Transport transport,
@@ -54,22 +53,22 @@ public final class LeaveRequest implements ConnectionHandler {
             KnownAddresses addresses,
             PendingRequests requests,
             FailoverConnection.Peer member,
-            CompletableFuture<@Nullable Void> done) {
+            CompletableFuture<@Nullable Void> result) {
         this.loop = loop;
         this.transport = transport;
         this.addresses = addresses;
         this.requests = requests;
         this.member = member;
-        this.done = done;
+        this.result = result;
         this.backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), random);
-        this.limit = loop.schedule(
-                LIMIT_NANOS,
+        this.timeout = loop.schedule(
+                TIMEOUT_NANOS,
                 () -> fail("The member at " + member.address() + " has not left within "
-                        + TimeUnit.NANOSECONDS.toSeconds(LIMIT_NANOS) + " s." + lastError));
+                        + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS) + " s." + lastError));
     }
 
-    public void begin() {
-        if (!done.isDone()) {
+    public void connect() {
+        if (!result.isDone()) {
             Hello hello = Hello.client(addresses.cluster(), member.id());
             connection = transport.connect(member.address(), hello, this);
         }
@@ -77,7 +76,7 @@ public final class LeaveRequest implements ConnectionHandler {
 
     /** Fails the request. The reason must be a full sentence. */
     public void fail(String why) {
-        end(
+        finish(
                 wasSent
                         ? new OutcomeUnknownException(why + " The leave request was sent; the member may still leave.")
                         : new NotDoneException(why + " The leave request was not sent."));
@@ -85,54 +84,55 @@ public final class LeaveRequest implements ConnectionHandler {
 
     @Override
     public void opened(Connection opened, Verdict.Welcome welcome) {
-        loop.execute(() -> ask(opened));
+        loop.execute(() -> send(opened));
     }
 
     @Override
     public void received(Connection from, long group, Packet packet) {
-        loop.execute(() -> answered(from, packet));
+        loop.execute(() -> onPacket(from, packet));
     }
 
     @Override
-    public void closed(Connection gone, CloseReason reason) {
+    public void closed(Connection closed, CloseReason reason) {
         loop.execute(() -> {
-            if (gone == connection) {
-                lost(reason);
+            if (closed == connection) {
+                onDisconnected(reason);
             }
         });
     }
 
-    private void ask(Connection opened) {
-        if (opened == connection && !done.isDone()) {
+    private void send(Connection opened) {
+        if (opened == connection && !result.isDone()) {
             wasSent = true;
-            opened.send(0, new Packet.Leave(REQUEST));
+            opened.send(0, new Packet.Leave(REQUEST_ID));
         }
     }
 
-    private void answered(Connection from, Packet packet) {
-        if (from != connection || done.isDone()) {
+    private void onPacket(Connection from, Packet packet) {
+        if (from != connection || result.isDone()) {
             return;
         }
         if (packet instanceof Packet.Left) {
-            end(null);
+            finish(null);
         } else if (packet instanceof Packet.Refused refused) {
-            refused(from, refused.refusal());
+            onRejection(from, refused.refusal());
         }
     }
 
-    private void refused(Connection from, Packet.Refusal refusal) {
-        lastError = " Last response: " + refusal.detail();
-        switch (refusal.code()) {
+    private void onRejection(Connection from, Packet.Refusal rejection) {
+        lastError = " Last response: " + rejection.detail();
+        switch (rejection.code()) {
             case INVALID ->
-                end(new NotDoneException("The member at " + member.address() + " cannot leave: " + refusal.detail()));
+                finish(new NotDoneException(
+                        "The member at " + member.address() + " cannot leave: " + rejection.detail()));
             case CLOSED -> from.close();
-            default -> loop.schedule(backoff.nextDelayNanos(), () -> ask(from));
+            default -> loop.schedule(backoff.nextDelayNanos(), () -> send(from));
         }
     }
 
-    private void lost(CloseReason reason) {
+    private void onDisconnected(CloseReason reason) {
         connection = null;
-        if (done.isDone()) {
+        if (result.isDone()) {
             return;
         }
         lastError = " Last connection error: " + reason.detail();
@@ -141,35 +141,35 @@ public final class LeaveRequest implements ConnectionHandler {
         } else if (reason.isRefusedForGood()) {
             fail("The member rejected this client: " + reason.detail());
         } else {
-            beginLater();
+            reconnectLater();
         }
     }
 
     /** Checks the roster after the connection was lost with the request sent, since the member may have left. */
     private void checkRoster() {
-        requests.status(ROSTER_CHECK_TIMEOUT_NANOS, this::onStatus, failure -> beginLater());
+        requests.status(ROSTER_CHECK_TIMEOUT_NANOS, this::onStatus, failure -> reconnectLater());
     }
 
     private void onStatus(Packet.StatusReply status) {
         if (addresses.showsRemoval(status, member.id())) {
-            end(null);
+            finish(null);
         } else {
-            beginLater();
+            reconnectLater();
         }
     }
 
-    private void beginLater() {
-        if (!done.isDone()) {
-            loop.schedule(backoff.nextDelayNanos(), this::begin);
+    private void reconnectLater() {
+        if (!result.isDone()) {
+            loop.schedule(backoff.nextDelayNanos(), this::connect);
         }
     }
 
-    private void end(@Nullable RaftException failure) {
-        limit.cancel();
+    private void finish(@Nullable RaftException failure) {
+        timeout.cancel();
         if (failure == null) {
-            done.complete(null);
+            result.complete(null);
         } else {
-            done.completeExceptionally(failure);
+            result.completeExceptionally(failure);
         }
         if (connection != null) {
             connection.close();

@@ -357,11 +357,11 @@ public final class PendingRequests {
 
         @Override
         void send() {
-            if (state.isAwaiting()) {
+            if (state.isAwaitingResponse()) {
                 return; // already sent on a connection that opened in the meantime
             }
-            if (!connection.send(state.request(id))) {
-                state.notSent();
+            if (!connection.send(state.nextAttempt(id))) {
+                state.onSendFailed();
                 if (connection.isUp()) {
                     retryOrFail(null);
                 }
@@ -371,7 +371,7 @@ public final class PendingRequests {
         @Override
         void onResponse(Packet response) {
             if (response instanceof Packet.Transferred transferred && transferred.leader() == null) {
-                retryOrFail(state.lost("The member could not determine the outcome."));
+                retryOrFail(state.onResponseLost("The member could not determine the outcome."));
             } else if (response instanceof Packet.Transferred || response instanceof Packet.Reconfigured) {
                 remove();
                 result.complete(null);
@@ -380,7 +380,7 @@ public final class PendingRequests {
 
         @Override
         void onDisconnected() {
-            RaftException failure = state.lost("The connection was lost before the response arrived.");
+            RaftException failure = state.onResponseLost("The connection was lost before the response arrived.");
             if (failure != null) {
                 fail(failure);
             }
@@ -389,17 +389,17 @@ public final class PendingRequests {
         @Override
         @Nullable
         RaftException rejectionError(Refusal rejection) {
-            return state.refused(rejection, true);
+            return state.onRejection(rejection, true);
         }
 
         @Override
         RaftException timeoutError(long timeoutNanos) {
-            return state.outOfTime(TimeUnit.NANOSECONDS.toSeconds(timeoutNanos) + " s", addresses.errors());
+            return state.timeoutError(TimeUnit.NANOSECONDS.toSeconds(timeoutNanos) + " s", addresses.errors());
         }
 
         @Override
         RaftException closedError(ClosedException why) {
-            return state.closed("The client", why.getCause());
+            return state.closedError("The client", why.getCause());
         }
     }
 }

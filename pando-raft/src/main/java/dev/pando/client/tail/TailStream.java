@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The network side of a tail. It streams committed entries from one member at a time over its own connection, and
  * continues at the next index after a failover. It checks that indexes have no gaps or duplicates. Flow control is
  * credit-based: the member may send at most the buffer's size, plus the remainder of one entry. Runs on the client's
- * event loop.
+ * event loop; the consumer's thread calls {@link #credit} and {@link #close}.
  */
 public final class TailStream implements FailoverConnection.Owner, BufferedListener.Source {
     public static final long BUFFER_BYTES = 4 << 20;
@@ -30,17 +30,17 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
             new BufferedListener.Options(BUFFER_BYTES, BUFFER_BYTES / 4, false, true);
 
     private final EventLoop loop;
-    private final FailoverConnection link;
+    private final FailoverConnection connection;
     private final Backoff backoff;
     private final Consumer<TailStream> onEnd;
     private final BufferedListener listener;
     private final boolean follow;
 
     /** The index of the next expected entry. Only increases. */
-    private long next;
+    private long nextIndex;
 
     /** The record bytes added to the buffer and not yet reported as consumed. */
-    private long heldBytes;
+    private long bufferedBytes;
 
     /** The record bytes that the member may still send; negative if an entry overshot. Valid while running. */
     private long creditBytes;
@@ -49,7 +49,7 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
     private boolean isRunning;
 
     private long requestId;
-    private boolean isOver;
+    private boolean isFinished;
 
     /** @param onEnd called once, on the loop, when the stream ends */
     public TailStream(
@@ -61,10 +61,10 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
             boolean follow,
             Consumer<TailStream> onEnd) {
         this.loop = loop;
-        this.link = new FailoverConnection(loop, transport, random, addresses, this);
+        this.connection = new FailoverConnection(loop, transport, random, addresses, this);
         this.backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1), random);
         this.onEnd = onEnd;
-        this.next = from;
+        this.nextIndex = from;
         this.follow = follow;
         this.listener = new BufferedListener(LISTENER_OPTIONS, this);
     }
@@ -74,18 +74,18 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
     }
 
     /** @param address the address of the member to try first, or null for any */
-    public void begin(@Nullable String address) {
+    public void start(@Nullable String address) {
         if (address != null) {
-            link.prefer(address);
+            connection.prefer(address);
         }
-        link.need();
+        connection.need();
     }
 
     /** Ends the stream early. The reason completes a sentence. */
     public void end(String why) {
-        if (!isOver) {
+        if (!isFinished) {
             failListener(why, null);
-            over();
+            finish();
         }
     }
 
@@ -106,114 +106,114 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
     }
 
     @Override
-    public boolean needsLink() {
-        return !isOver;
+    public boolean needsConnection() {
+        return !isFinished;
     }
 
     @Override
-    public void up() {
-        ask();
+    public void onConnected() {
+        sendRequest();
     }
 
     @Override
-    public void down() {
+    public void onDisconnected() {
         isRunning = false;
     }
 
     @Override
-    public void received(Packet packet) {
-        if (isOver || !isRunning) {
+    public void onPacket(Packet packet) {
+        if (isFinished || !isRunning) {
             return;
         }
-        if (packet instanceof Packet.TailEntries more && more.requestId() == requestId) {
-            received(more.entries());
+        if (packet instanceof Packet.TailEntries batch && batch.requestId() == requestId) {
+            onEntries(batch.entries());
         } else if (packet instanceof Packet.TailEnd end && end.requestId() == requestId) {
-            ended(end.lastIndex());
+            onEndOfLog(end.lastIndex());
         } else if (packet instanceof Packet.Refused refused && refused.requestId() == requestId) {
-            refused(refused.refusal());
+            onRejection(refused.refusal());
         }
     }
 
-    private void ask() {
-        long credit = BUFFER_BYTES - heldBytes;
-        if (!isOver && !isRunning && credit > 0) {
+    private void sendRequest() {
+        long credit = BUFFER_BYTES - bufferedBytes;
+        if (!isFinished && !isRunning && credit > 0) {
             requestId++;
-            isRunning = link.send(new Packet.Tail(requestId, next, follow, credit));
+            isRunning = connection.send(new Packet.Tail(requestId, nextIndex, follow, credit));
             creditBytes = credit;
         }
     }
 
-    private void received(List<LogEntry> entries) {
+    private void onEntries(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
-            if (entry.index() != next) {
-                onProtocolViolation("entry " + entry.index() + " when entry " + next + " was expected");
+            if (entry.index() != nextIndex) {
+                onProtocolViolation("entry " + entry.index() + " when entry " + nextIndex + " was expected");
                 return;
             }
             if (creditBytes <= 0) {
-                onProtocolViolation("entry " + next + " without flow-control credit");
+                onProtocolViolation("entry " + nextIndex + " without flow-control credit");
                 return;
             }
-            next++;
+            nextIndex++;
             creditBytes -= entry.length();
-            heldBytes += entry.length();
+            bufferedBytes += entry.length();
         }
         backoff.reset();
         listener.accept(entries.stream().map(Entry::new).toList());
     }
 
-    private void ended(long lastIndex) {
-        if (lastIndex >= next) {
-            onProtocolViolation("the end of the log at " + lastIndex + " when entry " + next + " was expected");
+    private void onEndOfLog(long lastIndex) {
+        if (lastIndex >= nextIndex) {
+            onProtocolViolation("the end of the log at " + lastIndex + " when entry " + nextIndex + " was expected");
         } else {
-            String message = "The entry stream has ended: all entries up to index " + (next - 1) + " were read.";
+            String message = "The entry stream has ended: all entries up to index " + (nextIndex - 1) + " were read.";
             listener.complete(() -> new ClosedException(message));
-            over();
+            finish();
         }
     }
 
-    private void refused(Packet.Refusal refusal) {
+    private void onRejection(Packet.Refusal rejection) {
         isRunning = false;
-        switch (refusal.code()) {
+        switch (rejection.code()) {
             case INVALID ->
-                end("the member at " + member() + " rejected the request for entries from index " + next + ": "
-                        + refusal.detail());
-            case CLOSED -> link.failOver(refusal.detail());
-            default -> loop.schedule(backoff.nextDelayNanos(), this::ask);
+                end("the member at " + memberAddress() + " rejected the request for entries from index " + nextIndex
+                        + ": " + rejection.detail());
+            case CLOSED -> connection.failOver(rejection.detail());
+            default -> loop.schedule(backoff.nextDelayNanos(), this::sendRequest);
         }
     }
 
     private void onProtocolViolation(String what) {
-        String why = "the member at " + member() + " sent " + what + ", which violates the protocol.";
+        String why = "the member at " + memberAddress() + " sent " + what + ", which violates the protocol.";
         failListener(why, new IllegalStateException(why));
-        over();
+        finish();
     }
 
-    private String member() {
-        FailoverConnection.Peer peer = link.peer();
+    private String memberAddress() {
+        FailoverConnection.Peer peer = connection.peer();
         return peer == null ? "an unknown address" : peer.address();
     }
 
     /** Returns consumed bytes to the member as new credit. */
     private void onConsumed(long bytes) {
-        heldBytes -= bytes;
-        if (isOver) {
+        bufferedBytes -= bytes;
+        if (isFinished) {
             return;
         }
         if (!isRunning) {
-            ask();
-        } else if (link.send(new Packet.TailCredit(requestId, bytes))) {
+            sendRequest();
+        } else if (connection.send(new Packet.TailCredit(requestId, bytes))) {
             creditBytes += bytes;
         } else {
-            link.failOver("The connection to the member at " + member() + " is not accepting data.");
+            connection.failOver("The connection to the member at " + memberAddress() + " is not accepting data.");
         }
     }
 
-    private void over() {
-        isOver = true;
+    private void finish() {
+        isFinished = true;
         if (isRunning) {
-            link.send(new Packet.TailCancel(requestId));
+            connection.send(new Packet.TailCancel(requestId));
         }
-        link.close();
+        connection.close();
         onEnd.accept(this);
     }
 }
