@@ -42,22 +42,22 @@ final class AdminCall {
 
     /** Fails the call because the member stopped; the cause is null if it was closed. May be called from any thread. */
     void memberStopped(@Nullable Throwable cause) {
-        future.completeExceptionally(retryState.closed("The member", cause));
+        future.completeExceptionally(retryState.closedError("The member", cause));
     }
 
     private void ask() {
         if (!future.isDone() && !node.isStopped()) {
             isSubmitting = true;
-            node.requests().handle(retryState.request(node.nextRequestId()), this::answered);
+            node.requests().handle(retryState.nextAttempt(node.nextRequestId()), this::answered);
             isSubmitting = false;
         }
     }
 
     private void answered(Packet answer) {
         if (answer instanceof Packet.Refused refused) {
-            retryUnless(retryState.refused(refused.refusal(), !isSubmitting));
+            retryUnless(retryState.onRejection(refused.refusal(), !isSubmitting));
         } else if (answer instanceof Packet.Transferred transferred && transferred.leader() == null) {
-            retryUnless(retryState.lost("No member could report the outcome of the leadership transfer."));
+            retryUnless(retryState.onResponseLost("No member could report the outcome of the leadership transfer."));
         } else {
             callbacks.execute(() -> future.complete(null));
         }
@@ -73,7 +73,7 @@ final class AdminCall {
 
     private void timeOut() {
         if (!future.isDone()) {
-            fail(retryState.outOfTime(TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms", ""));
+            fail(retryState.timeoutError(TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms", ""));
         }
     }
 
