@@ -21,10 +21,10 @@ import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.append.PendingLimiter;
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.client.connection.LoopThread;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.ThreadEventLoop;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
@@ -43,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,18 +54,20 @@ import org.slf4j.LoggerFactory;
  * synchronous methods. It owns the engine's thread, the callback thread and the transport.
  */
 public final class RemoteClient implements PandoClient {
+    /** The default timeout of blocking appends, commands and queries. */
+    static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private static final Logger LOG = LoggerFactory.getLogger(RemoteClient.class);
     private static final AtomicInteger CLIENT_COUNT = new AtomicInteger();
 
     private static final int MAX_PENDING = 1024;
     private static final long MAX_PENDING_BYTES = 16 << 20;
-    private static final long APPEND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long STATUS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long SHUTDOWN_TIMEOUT_MS = 5_000;
 
     private final Transport transport;
     private final KnownAddresses addresses;
-    private final LoopThread loop;
+    private final ThreadEventLoop loop;
     private final CallbackThread callbacks;
     private final PendingLimiter limiter = new PendingLimiter(MAX_PENDING, MAX_PENDING_BYTES);
     private final ClientEngine engine;
@@ -77,10 +80,17 @@ public final class RemoteClient implements PandoClient {
         this.transport = transport;
         this.addresses = addresses;
         String name = "pando-client-" + CLIENT_COUNT.incrementAndGet();
-        this.loop = new LoopThread(name, this::onLoopFailure);
+        this.loop = new ThreadEventLoop(name, RemoteClient::newDaemonThread, this::onLoopFailure);
         this.callbacks = new CallbackThread(name + "-callbacks");
         this.engine =
                 new ClientEngine(loop, transport, random, callbacks, addresses, limiter, ClientEngine.SESSION_TTL_MS);
+    }
+
+    /** Creates a daemon thread, so that an unclosed client does not keep the JVM alive. */
+    private static Thread newDaemonThread(Runnable task) {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        return thread;
     }
 
     /**
@@ -106,8 +116,7 @@ public final class RemoteClient implements PandoClient {
             KnownAddresses addresses, Duration timeout, Transport transport, RandomGenerator random) {
         RemoteClient client = new RemoteClient(addresses, transport, random);
         try {
-            client.loop.start();
-            client.maxEntryBytes = client.await(
+            client.maxEntryBytes = await(
                             client.engine.connect(TimeUnit.NANOSECONDS.convert(timeout)), "a connection to a member")
                     .maxEntryBytes();
             return client;
@@ -122,10 +131,10 @@ public final class RemoteClient implements PandoClient {
         ClientAppend append = ClientAppend.shared(payload);
         try {
             acquireCapacity(append, Long.MAX_VALUE);
-        } catch (RaftException refused) {
-            return CompletableFuture.failedFuture(refused);
+        } catch (RaftException rejected) {
+            return CompletableFuture.failedFuture(rejected);
         }
-        CompletableFuture<?> unused = append.result().whenComplete((where, failure) -> engine.withdraw(append));
+        CompletableFuture<?> unused = append.result().whenComplete((appended, failure) -> engine.withdraw(append));
         engine.submit(append);
         return append.result();
     }
@@ -133,29 +142,29 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Appended append(byte[] payload) {
         ClientAppend append = ClientAppend.waitedFor(payload);
-        return submit(append, append.result(), APPEND_TIMEOUT_NANOS);
+        return submit(append, append.result(), REQUEST_TIMEOUT_NANOS);
     }
 
     /** Submits an append and waits for its result. */
-    private <T> T submit(ClientAppend append, CompletableFuture<T> answer, long timeoutNanos) {
+    private <T> T submit(ClientAppend append, CompletableFuture<T> result, long timeoutNanos) {
         long deadline = System.nanoTime() + timeoutNanos;
         acquireCapacity(append, timeoutNanos);
         engine.submit(append);
         try {
-            return answer.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return result.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            throw unwrapped(e);
+            throw unwrap(e);
         } catch (TimeoutException e) {
-            String why = "No response arrived within " + seconds(timeoutNanos) + "." + engine.whyHalted()
+            String why = "No response arrived within " + formatDuration(timeoutNanos) + "." + engine.whyHalted()
                     + addresses.errors();
-            return giveUp(append, answer, why, e);
+            return abandon(append, result, why, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return giveUp(append, answer, "The thread was interrupted.", e);
+            return abandon(append, result, "The thread was interrupted.", e);
         }
     }
 
-    private static String seconds(long nanos) {
+    private static String formatDuration(long nanos) {
         long ms = TimeUnit.NANOSECONDS.toMillis(nanos);
         return ms % 1000 == 0 ? ms / 1000 + " s" : ms + " ms";
     }
@@ -180,8 +189,8 @@ public final class RemoteClient implements PandoClient {
         try {
             checkOpen();
             checkSize(pending);
-        } catch (RaftException refused) {
-            return CompletableFuture.failedFuture(refused);
+        } catch (RaftException rejected) {
+            return CompletableFuture.failedFuture(rejected);
         }
         if (!limiter.tryTake(command.length)) {
             return CompletableFuture.failedFuture(
@@ -199,11 +208,11 @@ public final class RemoteClient implements PandoClient {
     /** Queries a state machine and waits for the encoded result. */
     byte[] read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
         checkOpen();
-        CompletableFuture<byte[]> answer = engine.query(machine, query, consistency, APPEND_TIMEOUT_NANOS);
+        CompletableFuture<byte[]> result = engine.query(machine, query, consistency, REQUEST_TIMEOUT_NANOS);
         try {
-            return await(answer, "the result of a read");
+            return await(result, "the result of a read");
         } finally {
-            answer.cancel(false); // if the thread was interrupted
+            result.cancel(false); // if the thread was interrupted
         }
     }
 
@@ -251,15 +260,11 @@ public final class RemoteClient implements PandoClient {
     @Override
     public void leave() {
         checkOpen();
-        try {
-            engine.leave().get();
-        } catch (ExecutionException e) {
-            throw unwrapped(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OutcomeUnknownException(
-                    "The thread was interrupted while waiting for the member to leave. The member may still leave.", e);
-        }
+        await(
+                engine.leave(),
+                e -> new OutcomeUnknownException(
+                        "The thread was interrupted while waiting for the member to leave. The member may still leave.",
+                        e));
     }
 
     @Override
@@ -275,7 +280,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public CompletableFuture<Void> removeAsync(MemberId member) {
         Objects.requireNonNull(member);
-        return onCallbacks(engine.runAdmin(AdminOperation.removal(member)));
+        return runAdmin(AdminOperation.removal(member));
     }
 
     @Override
@@ -286,7 +291,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
         Objects.requireNonNull(wanted);
-        return onCallbacks(engine.runAdmin(AdminOperation.reconfiguration(wanted)));
+        return runAdmin(AdminOperation.reconfiguration(wanted));
     }
 
     @Override
@@ -301,42 +306,38 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync() {
-        return onCallbacks(engine.runAdmin(AdminOperation.transfer(null)));
+        return runAdmin(AdminOperation.transfer(null));
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
         Objects.requireNonNull(target);
-        return onCallbacks(engine.runAdmin(AdminOperation.transfer(target)));
+        return runAdmin(AdminOperation.transfer(target));
     }
 
-    /** Returns a copy of the future that completes on the callback thread, because the loop must never block. */
-    private CompletableFuture<Void> onCallbacks(CompletableFuture<@Nullable Void> answer) {
-        CompletableFuture<Void> given = new CompletableFuture<>();
-        CompletableFuture<?> unused = answer.whenCompleteAsync(
-                (done, failure) -> {
-                    if (failure == null) {
-                        given.complete(null);
-                    } else {
-                        given.completeExceptionally(failure);
-                    }
-                },
-                callbacks);
-        return given;
+    /** Starts an admin operation. The future completes on the callback thread, because the loop must never block. */
+    private CompletableFuture<Void> runAdmin(AdminOperation operation) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = engine.runAdmin(operation)
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            if (failure == null) {
+                                result.complete(null);
+                            } else {
+                                result.completeExceptionally(failure);
+                            }
+                        },
+                        callbacks);
+        return result;
     }
 
-    private static void awaitAdminOperation(CompletableFuture<Void> answer) {
-        try {
-            answer.get();
-        } catch (ExecutionException e) {
-            throw unwrapped(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OutcomeUnknownException(
-                    "The thread was interrupted while waiting for the response. The operation may have taken effect"
-                            + " or still may.",
-                    e);
-        }
+    private static void awaitAdminOperation(CompletableFuture<Void> result) {
+        await(
+                result,
+                e -> new OutcomeUnknownException(
+                        "The thread was interrupted while waiting for the response. The operation may have taken effect"
+                                + " or still may.",
+                        e));
     }
 
     @Override
@@ -346,9 +347,8 @@ public final class RemoteClient implements PandoClient {
         }
         limiter.close();
         CompletableFuture<?> ended = engine.close(null);
-        if (!loop.isCurrentThread()) {
-            awaitQuietly(ended);
-            loop.awaitEnd(SHUTDOWN_TIMEOUT_MS);
+        if (Thread.currentThread() != loop.thread()) {
+            awaitShutdown(ended);
         }
         callbacks.close();
         transport.close();
@@ -371,7 +371,7 @@ public final class RemoteClient implements PandoClient {
             }
         } catch (TimeoutException e) {
             throw new NotDoneException(
-                    "The request was not sent: too many appends were pending for " + seconds(timeoutNanos) + "."
+                    "The request was not sent: too many appends were pending for " + formatDuration(timeoutNanos) + "."
                             + engine.whyHalted()
                             + addresses.errors(),
                     e);
@@ -383,13 +383,13 @@ public final class RemoteClient implements PandoClient {
 
     private void checkSize(ClientAppend append) {
         int size = append.payload().length;
-        int bound = maxEntryBytes;
-        if (size > bound) {
-            throw ClientAppend.tooLarge(size, bound);
+        int maxBytes = maxEntryBytes;
+        if (size > maxBytes) {
+            throw ClientAppend.tooLarge(size, maxBytes);
         }
     }
 
-    private <T> T giveUp(ClientAppend append, CompletableFuture<T> result, String why, Exception cause) {
+    private <T> T abandon(ClientAppend append, CompletableFuture<T> result, String why, Exception cause) {
         if (engine.withdraw(append)) {
             throw new NotDoneException(why + " The request was not sent.", cause);
         }
@@ -399,32 +399,44 @@ public final class RemoteClient implements PandoClient {
         throw new OutcomeUnknownException(why + " The request was sent and may still be committed.", cause);
     }
 
-    private <T> T await(CompletableFuture<T> answer, String forWhat) {
+    /** Waits for a call that has no side effects. */
+    private static <T> T await(CompletableFuture<T> result, String forWhat) {
+        return await(
+                result,
+                e -> new InterruptedOperationException(
+                        "The thread was interrupted while waiting for " + forWhat + ".", e));
+    }
+
+    private static <T extends @Nullable Object> T await(
+            CompletableFuture<T> result, Function<InterruptedException, RaftException> onInterrupt) {
         try {
-            return answer.get();
+            return result.get();
         } catch (ExecutionException e) {
-            throw unwrapped(e);
+            throw unwrap(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedOperationException("The thread was interrupted while waiting for " + forWhat + ".", e);
+            throw onInterrupt.apply(e);
         }
     }
 
-    private static RuntimeException unwrapped(ExecutionException e) {
+    private static RuntimeException unwrap(ExecutionException e) {
         if (e.getCause() instanceof RaftException known) {
             return known;
         }
         return new IllegalStateException("The client failed with an unexpected error.", e.getCause());
     }
 
-    /** Waits for the engine to shut down, which is quick because the engine never blocks. */
-    private static void awaitQuietly(CompletableFuture<?> ended) {
+    /** Waits for the engine to shut down and its thread to end, which is quick because the engine never blocks. */
+    private void awaitShutdown(CompletableFuture<?> ended) {
         try {
-            ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            try {
+                ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.warn("The client did not shut down cleanly.", e);
+            }
+            loop.thread().join(SHUTDOWN_TIMEOUT_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("The client did not shut down cleanly.", e);
         }
     }
 

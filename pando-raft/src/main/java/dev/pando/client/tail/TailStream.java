@@ -1,9 +1,12 @@
 package dev.pando.client.tail;
 
-import dev.pando.client.connection.ClientLoop;
+import dev.pando.ClosedException;
+import dev.pando.Entry;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.BufferedListener;
+import dev.pando.internal.EventLoop;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
@@ -17,23 +20,27 @@ import org.jspecify.annotations.Nullable;
  * The network side of a tail. It streams committed entries from one member at a time over its own connection, and
  * continues at the next index after a failover. It checks that indexes have no gaps or duplicates. Flow control is
  * credit-based: the member may send at most the buffer's size, plus the remainder of one entry. Runs on the client's
- * event loop.
+ * event loop; the consumer's thread calls {@link #credit} and {@link #close}.
  */
-public final class TailStream implements FailoverConnection.Owner {
+public final class TailStream implements FailoverConnection.Owner, BufferedListener.Source {
     public static final long BUFFER_BYTES = 4 << 20;
 
-    private final ClientLoop loop;
-    private final FailoverConnection link;
+    /** Credit is returned in large batches, so that one packet covers many entries. */
+    private static final BufferedListener.Options LISTENER_OPTIONS =
+            new BufferedListener.Options(BUFFER_BYTES, BUFFER_BYTES / 4, false, true);
+
+    private final EventLoop loop;
+    private final FailoverConnection connection;
     private final Backoff backoff;
     private final Consumer<TailStream> onEnd;
-    private final TailBuffer buffer;
+    private final BufferedListener listener;
     private final boolean follow;
 
     /** The index of the next expected entry. Only increases. */
-    private long next;
+    private long nextIndex;
 
     /** The record bytes added to the buffer and not yet reported as consumed. */
-    private long heldBytes;
+    private long bufferedBytes;
 
     /** The record bytes that the member may still send; negative if an entry overshot. Valid while running. */
     private long creditBytes;
@@ -42,11 +49,11 @@ public final class TailStream implements FailoverConnection.Owner {
     private boolean isRunning;
 
     private long requestId;
-    private boolean isOver;
+    private boolean isFinished;
 
     /** @param onEnd called once, on the loop, when the stream ends */
     public TailStream(
-            ClientLoop loop,
+            EventLoop loop,
             Transport transport,
             RandomGenerator random,
             KnownAddresses addresses,
@@ -54,143 +61,159 @@ public final class TailStream implements FailoverConnection.Owner {
             boolean follow,
             Consumer<TailStream> onEnd) {
         this.loop = loop;
-        this.link = new FailoverConnection(loop, transport, random, addresses, this);
+        this.connection = new FailoverConnection(loop, transport, random, addresses, this);
         this.backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1), random);
         this.onEnd = onEnd;
-        this.next = from;
+        this.nextIndex = from;
         this.follow = follow;
-        this.buffer = new TailBuffer(
-                bytes -> loop.execute(() -> taken(bytes)), () -> loop.execute(() -> end("the listener was closed.")));
+        this.listener = new BufferedListener(LISTENER_OPTIONS, this);
     }
 
-    public TailBuffer buffer() {
-        return buffer;
+    public BufferedListener listener() {
+        return listener;
     }
 
     /** @param address the address of the member to try first, or null for any */
-    public void begin(@Nullable String address) {
+    public void start(@Nullable String address) {
         if (address != null) {
-            link.prefer(address);
+            connection.prefer(address);
         }
-        link.need();
+        connection.need();
     }
 
     /** Ends the stream early. The reason completes a sentence. */
     public void end(String why) {
-        if (!isOver) {
-            buffer.fail(why, null);
-            over();
+        if (!isFinished) {
+            failListener(why, null);
+            finish();
         }
     }
 
-    @Override
-    public boolean needsLink() {
-        return !isOver;
+    /** Fails the consumer's reads after the buffered entries. The reason completes a sentence. Thread-safe. */
+    public void failListener(String why, @Nullable Throwable cause) {
+        String message = "The entry stream ended early: " + why;
+        listener.fail(() -> cause == null ? new ClosedException(message) : new ClosedException(message, cause));
     }
 
     @Override
-    public void up() {
-        ask();
+    public void credit(long bytes) {
+        loop.execute(() -> onConsumed(bytes));
     }
 
     @Override
-    public void down() {
+    public void close() {
+        loop.execute(() -> end("the listener was closed."));
+    }
+
+    @Override
+    public boolean needsConnection() {
+        return !isFinished;
+    }
+
+    @Override
+    public void onConnected() {
+        sendRequest();
+    }
+
+    @Override
+    public void onDisconnected() {
         isRunning = false;
     }
 
     @Override
-    public void received(Packet packet) {
-        if (isOver || !isRunning) {
+    public void onPacket(Packet packet) {
+        if (isFinished || !isRunning) {
             return;
         }
-        if (packet instanceof Packet.TailEntries more && more.requestId() == requestId) {
-            received(more.entries());
+        if (packet instanceof Packet.TailEntries batch && batch.requestId() == requestId) {
+            onEntries(batch.entries());
         } else if (packet instanceof Packet.TailEnd end && end.requestId() == requestId) {
-            ended(end.lastIndex());
+            onEndOfLog(end.lastIndex());
         } else if (packet instanceof Packet.Refused refused && refused.requestId() == requestId) {
-            refused(refused.refusal());
+            onRejection(refused.refusal());
         }
     }
 
-    private void ask() {
-        long credit = BUFFER_BYTES - heldBytes;
-        if (!isOver && !isRunning && credit > 0) {
+    private void sendRequest() {
+        long credit = BUFFER_BYTES - bufferedBytes;
+        if (!isFinished && !isRunning && credit > 0) {
             requestId++;
-            isRunning = link.send(new Packet.Tail(requestId, next, follow, credit));
+            isRunning = connection.send(new Packet.Tail(requestId, nextIndex, follow, credit));
             creditBytes = credit;
         }
     }
 
-    private void received(List<LogEntry> entries) {
+    private void onEntries(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
-            if (entry.index() != next) {
-                onProtocolViolation("entry " + entry.index() + " when entry " + next + " was expected");
+            if (entry.index() != nextIndex) {
+                onProtocolViolation("entry " + entry.index() + " when entry " + nextIndex + " was expected");
                 return;
             }
             if (creditBytes <= 0) {
-                onProtocolViolation("entry " + next + " without flow-control credit");
+                onProtocolViolation("entry " + nextIndex + " without flow-control credit");
                 return;
             }
-            next++;
+            nextIndex++;
             creditBytes -= entry.length();
-            heldBytes += entry.length();
+            bufferedBytes += entry.length();
         }
         backoff.reset();
-        buffer.put(entries);
+        listener.accept(entries.stream().map(Entry::new).toList());
     }
 
-    private void ended(long lastIndex) {
-        if (lastIndex >= next) {
-            onProtocolViolation("the end of the log at " + lastIndex + " when entry " + next + " was expected");
+    private void onEndOfLog(long lastIndex) {
+        if (lastIndex >= nextIndex) {
+            onProtocolViolation("the end of the log at " + lastIndex + " when entry " + nextIndex + " was expected");
         } else {
-            buffer.complete("all entries up to index " + (next - 1) + " were read.");
-            over();
+            String message = "The entry stream has ended: all entries up to index " + (nextIndex - 1) + " were read.";
+            listener.complete(() -> new ClosedException(message));
+            finish();
         }
     }
 
-    private void refused(Packet.Refusal refusal) {
+    private void onRejection(Packet.Refusal rejection) {
         isRunning = false;
-        switch (refusal.code()) {
+        switch (rejection.code()) {
             case INVALID ->
-                end("the member at " + member() + " rejected the request for entries from index " + next + ": "
-                        + refusal.detail());
-            case CLOSED -> link.failOver(refusal.detail());
-            default -> loop.schedule(backoff.nextDelayNanos(), this::ask);
+                end("the member at " + memberAddress() + " rejected the request for entries from index " + nextIndex
+                        + ": " + rejection.detail());
+            case CLOSED -> connection.failOver(rejection.detail());
+            default -> loop.schedule(backoff.nextDelayNanos(), this::sendRequest);
         }
     }
 
     private void onProtocolViolation(String what) {
-        String why = "the member at " + member() + " sent " + what + ", which violates the protocol.";
-        buffer.fail(why, new IllegalStateException(why));
-        over();
+        String why = "the member at " + memberAddress() + " sent " + what + ", which violates the protocol.";
+        failListener(why, new IllegalStateException(why));
+        finish();
     }
 
-    private String member() {
-        FailoverConnection.Peer peer = link.peer();
+    private String memberAddress() {
+        FailoverConnection.Peer peer = connection.peer();
         return peer == null ? "an unknown address" : peer.address();
     }
 
     /** Returns consumed bytes to the member as new credit. */
-    private void taken(long bytes) {
-        heldBytes -= bytes;
-        if (isOver) {
+    private void onConsumed(long bytes) {
+        bufferedBytes -= bytes;
+        if (isFinished) {
             return;
         }
         if (!isRunning) {
-            ask();
-        } else if (link.send(new Packet.TailCredit(requestId, bytes))) {
+            sendRequest();
+        } else if (connection.send(new Packet.TailCredit(requestId, bytes))) {
             creditBytes += bytes;
         } else {
-            link.failOver("The connection to the member at " + member() + " is not accepting data.");
+            connection.failOver("The connection to the member at " + memberAddress() + " is not accepting data.");
         }
     }
 
-    private void over() {
-        isOver = true;
+    private void finish() {
+        isFinished = true;
         if (isRunning) {
-            link.send(new Packet.TailCancel(requestId));
+            connection.send(new Packet.TailCancel(requestId));
         }
-        link.close();
+        connection.close();
         onEnd.accept(this);
     }
 }
