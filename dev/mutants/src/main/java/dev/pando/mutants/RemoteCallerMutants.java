@@ -51,24 +51,24 @@ final class RemoteCallerMutants {
             Mutant.of(
                     "leader-accepts-oversized-payload",
                     "Only the sender checks the size of a payload.",
-                    RAFT.edit("runtime/append/AppendRouter", "payload.length > node.maxEntryBytes()", "false")),
+                    RAFT.edit("runtime/append/AppendAdmission", "payload.length > node.maxEntryBytes()", "false")),
             Mutant.of(
                     "client-may-skip-commands",
                     "A client can submit the admin operation that skips a command.",
-                    RAFT.edit("runtime/append/AppendRouter", "isSkip && session.owner() == null", "false")),
+                    RAFT.edit("runtime/append/AppendAdmission", "isSkip && session.owner() == null", "false")),
             Mutant.of(
                     "member-opens-session-of-another",
                     "A member can open a session in another member's name.",
-                    RAFT.edit("runtime/append/AppendRouter", "owner != null && !owner.equals(sender)", "false")),
+                    RAFT.edit("runtime/append/SessionOpener", "owner != null && !owner.equals(sender)", "false")),
             Mutant.of(
                     "non-member-opens-session",
                     "A server outside the configuration can open a member session.",
                     RAFT.edit(
-                            "runtime/append/AppendRouter",
+                            "runtime/append/AppendAdmission",
                             "owner != null && !node.configuration().contains(owner)",
                             "false")),
             Mutant.of(
                     "leader-keeps-sessions-of-removed-members",
                     "The leader accepts an append from a member after the entry that removes it.",
-                    RAFT.edit("runtime/append/AppendRouter", "table.retainOwners(node.configuration());", "")));
+                    RAFT.edit("runtime/append/AppendAdmission", "table.retainOwners(node.configuration());", "")));
 }

@@ -14,8 +14,8 @@ final class SessionMutants {
                     "s24-repeat-is-appended-again",
                     "What a session sends again gets new numbers and goes into the log once more.",
                     RAFT.edit(
-                            "runtime/append/AppendRouter",
-                            "(int) Math.min(next - append.firstSequence(), append.payloads().size());",
+                            "runtime/append/AppendAdmission",
+                            "(int) Math.min(next - append.firstSequence(), payloads.size());",
                             "0;")),
             Mutant.of(
                     "s24-run-counts-as-one-entry",
@@ -32,14 +32,14 @@ final class SessionMutants {
                     "s24-new-leader-takes-appends-too-early",
                     "A new leader takes appends before it has applied what earlier leaders appended.",
                     RAFT.edit(
-                            "runtime/append/AppendRouter",
-                            "if (admission != null || !node.leads() || !node.hasAppliedOwnTerm()) {",
-                            "if (admission != null || !node.leads()) {")),
+                            "runtime/append/AppendAdmission",
+                            "if (latestSessions != null || !node.leads() || !node.hasAppliedOwnTerm()) {",
+                            "if (latestSessions != null || !node.leads()) {")),
             Mutant.of(
                     "s24-table-outlives-its-leadership",
                     "A leader that comes back goes on with the sessions of its earlier leadership.",
-                    RAFT.edit("runtime/append/AppendRouter", """
-                            admission = null;
+                    RAFT.edit("runtime/append/AppendAdmission", """
+                            latestSessions = null;
                             waiting.clear();
                             """, "waiting.clear();")),
             Mutant.of(
@@ -69,7 +69,7 @@ final class SessionMutants {
                     "s24-late-opening-brings-a-session-back",
                     "An append of a session that is gone goes into one that a late request has opened under its id.",
                     RAFT.edit(
-                            "runtime/append/AppendRouter",
+                            "runtime/append/AppendAdmission",
                             "return known != null && known.openedIndex() == append.opened() ? known : null;",
                             "return known;")),
             Mutant.of(

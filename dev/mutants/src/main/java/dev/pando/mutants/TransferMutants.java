@@ -30,14 +30,14 @@ final class TransferMutants {
             Mutant.of(
                     "l7-appends-that-waited-for-a-transfer-are-dropped",
                     "Appends that came during a transfer are forgotten when it comes to nothing.",
-                    RAFT.edit("runtime/append/AppendRouter", """
+                    RAFT.edit("runtime/append/AppendAdmission", """
                             void tick() {
                                 becomeReady();
-                                takeWhatWaits();
+                                resumeWaiting();
                             """, """
                             void tick() {
                                 becomeReady();
-                                if (admission != null && !isTransferring()) {
+                                if (latestSessions != null && !isTransferring()) {
                                     waiting.clear();
                                 }
                             """)),
@@ -46,7 +46,7 @@ final class TransferMutants {
                     "A leader takes appends while it hands over, so that the target never has its whole log.",
                     CORE.edit("Appending", "if (leader.transferTarget != null) {", "if (false) {"),
                     RAFT.edit(
-                            "runtime/append/AppendRouter",
+                            "runtime/append/AppendAdmission",
                             "return node.core().transferTarget() != null;",
                             "return false;")),
             Mutant.of(

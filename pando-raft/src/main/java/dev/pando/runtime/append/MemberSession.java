@@ -69,7 +69,7 @@ public final class MemberSession {
 
     /** What the session needs from its node. */
     public interface Route {
-        /** Sends the append to the leader. On rejection, {@link #refused} is called, possibly before this returns. */
+        /** Sends the append to the leader. On rejection, {@link #rejected} is called, possibly before this returns. */
         void append(Packet.Append append);
 
         void open(long session);
@@ -249,7 +249,7 @@ public final class MemberSession {
     }
 
     /** Handles a rejection by the leader, or by a member on the way to it. */
-    void refused(Packet.Refusal refusal) {
+    void rejected(Packet.Refusal refusal) {
         boolean isPermanent = refusal.code() == Packet.Refusal.Code.NO_SESSION
                 || refusal.code()
                         == Packet.Refusal.Code.INVALID; // later appends would wait for the rejected one forever

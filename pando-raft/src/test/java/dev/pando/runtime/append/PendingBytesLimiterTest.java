@@ -114,7 +114,7 @@ final class PendingBytesLimiterTest {
         session.add(List.of(sent));
         Proposal opening = new Proposal(EntryKind.SESSION, SESSION, 0, 0, new byte[0]);
         session.applied(List.of(LogEntry.encode(0, 1, 1, 0, opening)));
-        session.refused(new Packet.Refusal(Packet.Refusal.Code.BUSY, null, "Not now.")); // nothing is sent for a while
+        session.rejected(new Packet.Refusal(Packet.Refusal.Code.BUSY, null, "Not now.")); // nothing is sent for a while
         session.add(List.of(unsent));
         assertThat(room.pendingBytes()).isEqualTo(50);
 

@@ -1,0 +1,278 @@
+package dev.pando.runtime.append;
+
+import dev.pando.core.Event;
+import dev.pando.core.Outcome;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.runtime.session.Session;
+import dev.pando.runtime.session.SessionTable;
+import dev.pando.transport.Packet.Append;
+import dev.pando.transport.Packet.AppendRefused;
+import dev.pando.transport.Packet.Refusal;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides on the leader which appends and sessions enter the log, and drops duplicates (§6.3). Runs on the node's loop.
+ *
+ * <p>Session ids are visible to every reader of the log, and a member treats all entries of its session as its own. So
+ * the leader accepts entries for a member's session only from that member, never from clients or on their behalf.
+ * Clients use secret numbers instead: see {@code ClientConnection}.
+ *
+ * <p>A leader accepts appends only after it has applied an entry of its own term. From then on, {@link #latestSessions}
+ * is the exact session table at the end of its log (see {@link SessionTable}). Appends that arrive earlier, or during a
+ * leadership transfer (§3.10), wait here. They are proposed if this member stays leader; otherwise their senders retry
+ * with the next leader.
+ *
+ * <p>Before each lookup, the table is expired with the time of the leader's last entry, which is equivalent to expiring
+ * it with every entry. That also covers entries that the Raft core appends by itself, including those not yet applied
+ * when the table was copied.
+ */
+final class AppendAdmission {
+    private static final long MAX_WAITING_BYTES = 16 << 20;
+    private static final Refusal NOT_READY = busy("The leader is changing or has just changed; retry.");
+    private static final Refusal OVERLOADED = busy("The leader has too many entries in flight; retry.");
+
+    private final NodeContext node;
+    private final SessionTable appliedSessions;
+    private final MachineRegistry registry;
+
+    /** The sessions at the end of this leader's log; null unless this member is a leader that is ready. */
+    private @Nullable SessionTable latestSessions;
+
+    /** The index of the configuration that {@link #latestSessions} reflects. */
+    private long configurationIndex;
+
+    /** Requests that arrived while this leader could not accept them. */
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+
+    private long waitingBytes;
+
+    AppendAdmission(NodeContext node, SessionTable appliedSessions, MachineRegistry registry) {
+        this.node = node;
+        this.appliedSessions = appliedSessions;
+        this.registry = registry;
+    }
+
+    /** @param sender the member whose own session the append is in; null for a client */
+    void propose(Append append, @Nullable MemberId sender, Consumer<AppendRefused> reject) {
+        if (!node.leads()) {
+            reject.accept(rejection(append, node.refusals().notLeader(), 0));
+            return;
+        }
+        SessionTable table = latestSessions;
+        if (table == null || isTransferring()) {
+            if (!waitUntilReady(PeerConnections.weight(append), () -> propose(append, sender, reject))) {
+                reject.accept(rejection(append, NOT_READY, 0));
+            }
+            return;
+        }
+        Session session = sessionOf(append, refresh(table));
+        if (session == null) {
+            rejectUnknownSession(append, reject);
+        } else if (!Objects.equals(session.owner(), sender)) {
+            reject.accept(rejection(append, invalid("The session belongs to another member or client."), 0));
+        } else if (isRenewal(append)) {
+            renew(append, session, reject);
+        } else {
+            admit(append, session, reject);
+        }
+    }
+
+    /**
+     * Returns the append's session, or null if it is gone. A delayed open request, from a member that was paused, may
+     * have reopened the id. That is a different session, which does not know the earlier appends, so a delayed append
+     * would take effect twice in it.
+     */
+    static @Nullable Session sessionOf(Append append, SessionTable table) {
+        Session known = table.get(append.session());
+        return known != null && known.openedIndex() == append.opened() ? known : null;
+    }
+
+    static boolean isRenewal(Append append) {
+        return append.payloads().isEmpty();
+    }
+
+    /** Renews a client's session. Members' sessions do not expire. */
+    private void renew(Append append, Session session, Consumer<AppendRefused> reject) {
+        if (session.owner() != null) {
+            return;
+        }
+        long index = node.propose(SessionTable.renewal(session.id()));
+        if (index == 0) {
+            reject.accept(rejection(append, OVERLOADED, 0));
+        } else {
+            session.renew(index, node.core().lastTimeMs());
+        }
+    }
+
+    /**
+     * Confirms leadership with a quorum before it reports a session as unknown. A deposed leader may be missing a
+     * session that its successor opened.
+     */
+    private void rejectUnknownSession(Append append, Consumer<AppendRefused> reject) {
+        node.ask(Event.Read::new, outcome -> {
+            if (outcome instanceof Outcome.ReadIndex) {
+                String detail = "The session is not open: it expired or was evicted (limit: 4,096 client sessions).";
+                reject.accept(rejection(append, new Refusal(Refusal.Code.NO_SESSION, null, detail), 0));
+            } else {
+                reject.accept(
+                        rejection(append, busy("This member could not confirm that it is the leader; retry."), 0));
+            }
+        });
+    }
+
+    private void admit(Append append, Session session, Consumer<AppendRefused> reject) {
+        long next = session.lastSequence() + 1;
+        if (append.firstSequence() > next) {
+            String detail = "The session expects sequence number %d; retry from there.".formatted(next);
+            reject.accept(rejection(append, new Refusal(Refusal.Code.OUT_OF_SEQUENCE, null, detail), next));
+            return;
+        }
+        // Skip duplicates: their sender gets its acknowledgement when the original entries are applied.
+        List<byte[]> payloads = append.payloads();
+        int duplicates = (int) Math.min(next - append.firstSequence(), payloads.size());
+        List<byte[]> fresh = duplicates == 0 ? payloads : payloads.subList(duplicates, payloads.size());
+        if (fresh.isEmpty()) {
+            return;
+        }
+        String problem = validate(append.machine(), fresh, session);
+        if (problem != null) {
+            reject.accept(rejection(append, invalid(problem), next));
+            return;
+        }
+        long first = node.propose(new Proposal(EntryKind.DATA, append.session(), next, append.machine(), fresh));
+        if (first == 0) {
+            reject.accept(rejection(append, OVERLOADED, next));
+        } else {
+            Session.Run run = new Session.Run(next, fresh.size(), first, node.term());
+            session.append(run, node.core().lastTimeMs());
+        }
+    }
+
+    /** Returns why the payloads must not enter the log, or null if they may. */
+    private @Nullable String validate(int machine, List<byte[]> payloads, Session session) {
+        boolean isSkip = machine == MachineRegistry.SKIP_COMMANDS.id();
+        if (isSkip && session.owner() == null) {
+            return "Only a member can skip a command; clients cannot.";
+        }
+        String misdirected = registry.misdirected(machine);
+        if (misdirected != null) {
+            return misdirected;
+        }
+        for (byte[] payload : payloads) {
+            if (payload.length > node.maxEntryBytes()) {
+                return "A payload has " + payload.length + " bytes; this cluster's limit is " + node.maxEntryBytes()
+                        + ".";
+            }
+        }
+        return null;
+    }
+
+    /** Proposes the entry that opens a session, unless the log already has it. The owner is null for a client. */
+    void proposeSession(long session, @Nullable MemberId owner, long ttlMs, Consumer<Refusal> reject) {
+        if (!node.leads()) {
+            reject.accept(node.refusals().notLeader());
+            return;
+        }
+        SessionTable table = latestSessions;
+        if (table == null || isTransferring()) {
+            if (!waitUntilReady(64, () -> proposeSession(session, owner, ttlMs, reject))) {
+                reject.accept(NOT_READY);
+            }
+            return;
+        }
+        if (refresh(table).get(session) != null) {
+            return;
+        }
+        if (owner != null && !node.configuration().contains(owner)) {
+            reject.accept(invalid("Member " + owner.brief() + " does not belong to the cluster."));
+            return;
+        }
+        Proposal proposal = SessionTable.opening(session, owner, ttlMs);
+        long index = node.propose(proposal);
+        if (index == 0) {
+            reject.accept(OVERLOADED);
+        } else {
+            table.open(session, proposal.payloads().get(0), index, node.core().lastTimeMs());
+        }
+    }
+
+    /** Updates the table for the latest configuration and the time of this leader's last entry, and returns it. */
+    private SessionTable refresh(SessionTable table) {
+        if (node.core().configuration().index() != configurationIndex) {
+            configurationIndex = node.core().configuration().index();
+            table.retainOwners(node.configuration());
+        }
+        table.expire(node.core().lastTimeMs());
+        return table;
+    }
+
+    private boolean waitUntilReady(long bytes, Runnable request) {
+        if (waitingBytes + bytes > MAX_WAITING_BYTES) {
+            return false;
+        }
+        waitingBytes += bytes;
+        waiting.add(request);
+        return true;
+    }
+
+    private boolean isTransferring() {
+        return node.core().transferTarget() != null;
+    }
+
+    void leaderChanged() {
+        latestSessions = null;
+        waiting.clear();
+        waitingBytes = 0;
+        becomeReady();
+    }
+
+    /** Resumes waiting requests after a failed transfer, or after a snapshot brought this leader into its own term. */
+    void tick() {
+        becomeReady();
+        resumeWaiting();
+    }
+
+    /**
+     * Starts accepting appends once an entry of this leader's term is applied. All entries of earlier leaders are then
+     * applied, and only configurations can have been appended since.
+     */
+    void becomeReady() {
+        if (latestSessions != null || !node.leads() || !node.hasAppliedOwnTerm()) {
+            return;
+        }
+        configurationIndex = 0;
+        latestSessions = refresh(appliedSessions.copy());
+        resumeWaiting();
+    }
+
+    private void resumeWaiting() {
+        if (latestSessions == null || isTransferring()) {
+            return;
+        }
+        waitingBytes = 0;
+        for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
+            next.run();
+        }
+    }
+
+    static Refusal busy(String detail) {
+        return new Refusal(Refusal.Code.BUSY, null, detail);
+    }
+
+    static Refusal invalid(String detail) {
+        return new Refusal(Refusal.Code.INVALID, null, detail);
+    }
+
+    static AppendRefused rejection(Append append, Refusal reason, long expectedSequence) {
+        return new AppendRefused(append.session(), append.firstSequence(), reason, expectedSequence);
+    }
+}

@@ -1,0 +1,108 @@
+package dev.pando.runtime.append;
+
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.session.Session;
+import dev.pando.transport.Connection;
+import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Acknowledges applied entries to the clients that are connected to this member. Runs on the node's loop. */
+final class ClientAcknowledger {
+    private final NodeContext node;
+    private final SessionOpener opener;
+    private final @Nullable CommandResultSource results;
+
+    /** The connection of each client session that is used through this member. */
+    private final Map<Long, Connection> attached = new TreeMap<>();
+
+    ClientAcknowledger(NodeContext node, SessionOpener opener, @Nullable CommandResultSource results) {
+        this.node = node;
+        this.opener = opener;
+        this.results = results;
+    }
+
+    void attach(long session, Connection client) {
+        attached.put(session, client);
+    }
+
+    void detach(long session, Connection client) {
+        if (attached.remove(session, client) && results != null) {
+            results.unwatch(List.of(session));
+        }
+    }
+
+    void connectionClosed(Connection client) {
+        List<Long> sessions = new ArrayList<>();
+        attached.forEach((session, connection) -> {
+            if (connection == client) {
+                sessions.add(session);
+            }
+        });
+        sessions.forEach(attached::remove);
+        if (results != null && !sessions.isEmpty()) {
+            results.unwatch(sessions);
+        }
+    }
+
+    void applied(List<LogEntry> entries) {
+        Session.@Nullable Run run = null;
+        long session = 0;
+        for (EntryRun next : Entries.runsOf(entries)) {
+            LogEntry entry = next.first();
+            if (entry.kind() == EntryKind.SESSION) {
+                opener.opened(entry.session(), entry.index());
+            }
+            if (entry.kind() == EntryKind.NOOP) {
+                acknowledge(entry.session(), new Session.Run(0, 0, entry.index(), entry.term()));
+            }
+            if (entry.sequence() == 0 || entry.machine() != 0 || !attached.containsKey(entry.session())) {
+                continue; // commands are acknowledged when the state machine applies them
+            }
+            if (run != null && session == entry.session() && follows(run, entry)) {
+                run = new Session.Run(run.firstSequence(), run.count() + next.size(), run.firstIndex(), run.term());
+                continue;
+            }
+            acknowledge(session, run);
+            session = entry.session();
+            run = new Session.Run(entry.sequence(), next.size(), entry.index(), entry.term());
+        }
+        acknowledge(session, run);
+    }
+
+    private static boolean follows(Session.Run run, LogEntry entry) {
+        return entry.sequence() == run.lastSequence() + 1
+                && entry.index() == run.firstIndex() + run.count()
+                && entry.term() == run.term();
+    }
+
+    private void acknowledge(long session, Session.@Nullable Run run) {
+        Connection client = attached.get(session);
+        if (run != null && client != null) {
+            node.answer(client, acknowledgement(session, run));
+        }
+    }
+
+    static Packet.Appended acknowledgement(long session, Session.Run run) {
+        return new Packet.Appended(session, run.firstSequence(), run.count(), run.firstIndex(), run.term());
+    }
+
+    /** Sends the packet to the session's client, if that is connected here. */
+    void send(long session, Packet packet) {
+        Connection client = attached.get(session);
+        if (client != null) {
+            node.answer(client, packet);
+        }
+    }
+
+    void rejectAll(Packet.Refusal reason) {
+        attached.forEach((session, client) -> node.answer(client, new Packet.AppendRefused(session, 0, reason, 0)));
+    }
+}
