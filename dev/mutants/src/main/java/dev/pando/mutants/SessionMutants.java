@@ -51,13 +51,10 @@ final class SessionMutants {
                             startAgain();
                             """, """
                             progressNanos = loop.nanoTime();
-                            for (long sequence = window.end() - 1; sequence >= window.first(); sequence--) {
-                                ClientAppend again = window.take(sequence);
-                                if (again != null) {
-                                    waiting.addFirst(again);
-                                }
+                            List<ClientAppend> again = window.reset();
+                            for (int i = again.size() - 1; i >= 0; i--) {
+                                waiting.addFirst(again.get(i));
                             }
-                            window = new InflightWindow();
                             drawSession();
                             startAgain();
                             """),
@@ -81,11 +78,10 @@ final class SessionMutants {
                             """, """
                             void leaderChanged() {
                                 ticksUntilRetry = 0;
-                                while (!inFlight.isEmpty()) {
-                                    unsent.addFirst(inFlight.removeLast());
+                                List<PendingAppend<?>> again = window.reset();
+                                for (int i = again.size() - 1; i >= 0; i--) {
+                                    unsent.addFirst(again.get(i));
                                 }
-                                inFlightBytes = 0;
-                                nextSequence = 1;
                                 open = false;
                                 session = 0;
                             """),

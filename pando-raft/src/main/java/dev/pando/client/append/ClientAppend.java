@@ -3,11 +3,12 @@ package dev.pando.client.append;
 import dev.pando.Appended;
 import dev.pando.EntryTooLargeException;
 import dev.pando.RaftException;
+import dev.pando.internal.InflightWindow;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A payload that a client is appending, with the future of its result. */
-public class ClientAppend {
+public class ClientAppend implements InflightWindow.Item {
     private final byte[] payload;
     private final CompletableFuture<Appended> result;
     private final boolean isPrivate;
@@ -44,12 +45,13 @@ public class ClientAppend {
                 + bound + " bytes. Split the payload, or raise the limit on all members.");
     }
 
+    @Override
     public final byte[] payload() {
         return payload;
     }
 
-    /** Returns the id of the target state machine, or 0 for a plain payload. */
-    int machine() {
+    @Override
+    public int machine() {
         return 0;
     }
 
@@ -66,17 +68,13 @@ public class ClientAppend {
         return isPrivate;
     }
 
-    /** Marks the append as sent, before it gets a sequence number. Returns false if it was withdrawn. */
-    final boolean send() {
+    @Override
+    public final boolean markSent() {
         return state.compareAndSet(State.WAITING, State.SENT);
     }
 
     /** Withdraws the append. Returns false if it was already sent or withdrawn. */
     public final boolean withdraw() {
         return state.compareAndSet(State.WAITING, State.WITHDRAWN);
-    }
-
-    final boolean wasSent() {
-        return state.get() == State.SENT;
     }
 }

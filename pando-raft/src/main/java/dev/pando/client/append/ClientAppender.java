@@ -6,12 +6,12 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.client.connection.ClientLoop;
 import dev.pando.client.connection.FailoverConnection;
+import dev.pando.internal.InflightWindow;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientAppender {
     private static final int MAX_PACKET_BYTES = 256 << 10;
+
+    /** Equals the number of a session's latest sequence numbers whose log positions every member remembers. */
+    private static final int MAX_IN_FLIGHT = 1024;
 
     /** The limit on packets in flight. Further payloads wait and so form batches without a timer. */
     private static final int MAX_PACKETS_IN_FLIGHT = 16;
@@ -59,7 +62,11 @@ public final class ClientAppender {
     /** Appends that have no sequence number yet, in call order. */
     private final ArrayDeque<ClientAppend> waiting = new ArrayDeque<>();
 
-    private InflightWindow window = new InflightWindow();
+    private final InflightWindow<ClientAppend> window = new InflightWindow<>(MAX_PACKET_BYTES, this::hasCapacity);
+
+    /** For each packet that is sent and not fully acknowledged, the sequence number after its last append. */
+    private final ArrayDeque<Long> packetEnds = new ArrayDeque<>();
+
     private long session;
 
     /** Whether the cluster has confirmed the session. Stays true until the session is found to be gone. */
@@ -172,10 +179,18 @@ public final class ClientAppender {
             }
             return;
         }
-        while (maySendPacket()) {
-            if (!sendPacket()) {
+        while (backoffTimer == null && packetEnds.size() < (isProbing ? 1 : MAX_PACKETS_IN_FLIGHT)) {
+            Packet.Append packet = window.nextPacket(session, openedIndex, waiting);
+            if (packet == null) {
+                return;
+            }
+            if (!link.send(packet)) {
                 backOffFor(QUEUE_FULL_RETRY_NANOS);
                 return;
+            }
+            packetEnds.add(window.sent(packet));
+            if (responseTimer == null) {
+                startResponseTimer();
             }
         }
     }
@@ -210,12 +225,12 @@ public final class ClientAppender {
         }
         keepAlive.recordActivity();
         long from = Math.max(run.firstSequence(), window.first());
-        long to = Math.min(run.firstSequence() + run.count(), window.end());
+        long to = Math.min(run.firstSequence() + run.count(), window.first() + window.size());
         boolean hasProgress = false;
         for (long sequence = from; sequence < to; sequence++) {
             ClientAppend append = window.get(sequence);
             if (append != null && append.machine() == 0) {
-                window.take(sequence);
+                window.remove(sequence);
                 outcomes.succeed(append, new Appended(run.firstIndex() + sequence - run.firstSequence(), run.term()));
                 hasProgress = true;
             }
@@ -243,12 +258,10 @@ public final class ClientAppender {
     }
 
     private boolean completeCommand(long sequence, byte[] outcome) {
-        if (sequence < window.first()
-                || sequence >= window.end()
-                || !(window.get(sequence) instanceof ClientCommand command)) {
+        if (!(window.get(sequence) instanceof ClientCommand command)) {
             return false;
         }
-        window.take(sequence);
+        window.remove(sequence);
         resultBytes = Math.max(outcome.length, resultBytes - resultBytes / 64);
         if (outcome.length == 0) {
             outcomes.fail(command, new OutcomeUnknownException(LOST));
@@ -259,7 +272,9 @@ public final class ClientAppender {
     }
 
     private void onAcknowledged() {
-        window.advance();
+        while (!packetEnds.isEmpty() && packetEnds.getFirst() <= window.first()) {
+            packetEnds.removeFirst();
+        }
         madeProgress();
         proceed();
     }
@@ -331,16 +346,10 @@ public final class ClientAppender {
     /** Replaces an idle session. No append is in doubt, so no caller is notified; later appends use the new one. */
     private void forgetIdleSession() {
         if (isOpen && window.isEmpty()) {
-            window = new InflightWindow();
+            window.reset();
             drawSession();
             proceed();
         }
-    }
-
-    private boolean maySendPacket() {
-        boolean hasAny = window.cursor() < window.end() || (!waiting.isEmpty() && hasCapacity());
-        int limit = isProbing ? 1 : MAX_PACKETS_IN_FLIGHT;
-        return hasAny && backoffTimer == null && window.packetsInFlight() < limit;
     }
 
     /** Returns whether the next queued append may get a sequence number. */
@@ -349,68 +358,8 @@ public final class ClientAppender {
         boolean areResultsHeld = next == null
                 || next.machine() == 0
                 || window.isEmpty()
-                || (window.end() - window.first()) * (resultBytes + RESULT_OVERHEAD_BYTES) < MAX_RESULT_BYTES_IN_FLIGHT;
-        return !window.isFull() && areResultsHeld;
-    }
-
-    /** Sends the next packet. Returns false if the connection cannot accept it now. */
-    private boolean sendPacket() {
-        List<byte[]> payloads = new ArrayList<>();
-        long first = skipCommitted(window.cursor());
-        long next = first;
-        int bytes = 0;
-        int machine = 0;
-        for (ClientAppend append = at(next); append != null; append = at(next)) {
-            int size = append.payload().length;
-            if (!payloads.isEmpty() && (bytes + size > MAX_PACKET_BYTES || append.machine() != machine)) {
-                break;
-            }
-            machine = append.machine();
-            payloads.add(append.payload());
-            bytes += size;
-            next++;
-        }
-        if (payloads.isEmpty()) {
-            window.skipTo(next);
-            return true;
-        }
-        if (!link.send(new Packet.Append(session, openedIndex, first, false, machine, payloads))) {
-            return false;
-        }
-        window.sentUpTo(next);
-        if (responseTimer == null) {
-            startResponseTimer();
-        }
-        return true;
-    }
-
-    private long skipCommitted(long from) {
-        long sequence = from;
-        while (sequence < window.end() && window.get(sequence) == null) {
-            sequence++;
-        }
-        return sequence;
-    }
-
-    /**
-     * Returns the append with this sequence number, assigning the number to a queued append if it is unused. Returns
-     * null if there is nothing to send under it.
-     */
-    private @Nullable ClientAppend at(long sequence) {
-        if (sequence < window.end()) {
-            return window.get(sequence);
-        }
-        while (hasCapacity()) {
-            ClientAppend next = waiting.poll();
-            if (next == null) {
-                return null;
-            }
-            if (next.send()) {
-                window.add(next);
-                return next;
-            }
-        }
-        return null;
+                || window.size() * (resultBytes + RESULT_OVERHEAD_BYTES) < MAX_RESULT_BYTES_IN_FLIGHT;
+        return window.size() < MAX_IN_FLIGHT && areResultsHeld;
     }
 
     private void madeProgress() {
@@ -438,7 +387,7 @@ public final class ClientAppender {
         }
         stopResponseTimer();
         isProbing = true;
-        window.rewind();
+        rewind();
         backOffFor(backoff.nextDelayNanos());
     }
 
@@ -448,8 +397,13 @@ public final class ClientAppender {
 
     private void startAgain() {
         stopTimers();
-        window.rewind();
+        rewind();
         proceed();
+    }
+
+    private void rewind() {
+        window.rewind();
+        packetEnds.clear();
     }
 
     private void backOffFor(long nanos) {
@@ -508,13 +462,10 @@ public final class ClientAppender {
     }
 
     private void failSent(Function<ClientAppend, RaftException> why) {
-        for (long sequence = window.first(); sequence < window.end(); sequence++) {
-            ClientAppend append = window.take(sequence);
-            if (append != null) {
-                outcomes.fail(append, why.apply(append));
-            }
+        packetEnds.clear();
+        for (ClientAppend append : window.reset()) {
+            outcomes.fail(append, why.apply(append));
         }
-        window = new InflightWindow();
     }
 
     private void failWaiting(Function<ClientAppend, RaftException> why) {

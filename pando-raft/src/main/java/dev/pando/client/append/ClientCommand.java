@@ -18,7 +18,7 @@ public final class ClientCommand extends ClientAppend {
     }
 
     @Override
-    int machine() {
+    public int machine() {
         return machine;
     }
 

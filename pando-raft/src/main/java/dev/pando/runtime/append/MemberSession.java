@@ -9,12 +9,14 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.InflightWindow;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberSession {
     private static final int MAX_PACKET_BYTES = 512 << 10;
-
-    /** Bounds the initial capacity of a packet's payload list. Only packets of small entries exceed it. */
-    private static final int USUAL_PACKET = 2048;
-
     private static final int MAX_IN_FLIGHT = 16_384;
     private static final long MAX_IN_FLIGHT_BYTES = 32 << 20;
     private static final int MAX_BACKOFF_TICKS = 16;
@@ -39,20 +37,14 @@ public final class MemberSession {
     /** Appends without a sequence number. */
     private final ArrayDeque<PendingAppend<?>> unsent = new ArrayDeque<>();
 
-    /** Appends that are numbered, up to {@link #nextSequence}, but not yet applied. */
-    private final ArrayDeque<PendingAppend<?>> inFlight = new ArrayDeque<>();
+    /** Appends that are numbered but not yet applied. They are applied in order, so the window has no gaps. */
+    private final InflightWindow<PendingAppend<?>> window = new InflightWindow<>(MAX_PACKET_BYTES, this::hasCapacity);
 
-    /** The suffix of {@link #inFlight} that must still be sent or retried. */
-    private final ArrayDeque<PendingAppend<?>> toSend = new ArrayDeque<>();
-
-    private long inFlightBytes;
     private long session;
     private boolean open;
 
     /** The index of the entry that opened the session. Valid only while it is open. */
     private long openedIndex;
-
-    private long nextSequence = 1;
 
     /** Ticks left before the next retry. */
     private int ticksUntilRetry;
@@ -96,12 +88,12 @@ public final class MemberSession {
     }
 
     public boolean isIdle() {
-        return unsent.isEmpty() && inFlight.isEmpty();
+        return unsent.isEmpty() && window.isEmpty();
     }
 
     /** How many appends have not completed. */
     public int size() {
-        return unsent.size() + inFlight.size();
+        return unsent.size() + window.size();
     }
 
     void add(List<PendingAppend<?>> appends) {
@@ -135,13 +127,13 @@ public final class MemberSession {
         }
         List<Runnable> completions = new ArrayList<>();
         List<CommittedCommands> claims = new ArrayList<>();
-        int before = inFlight.size();
+        int before = window.size();
         for (EntryRun run : Entries.runsOf(entries)) {
             if (run.first().session() == session) {
                 applied(run, completions, claims);
             }
         }
-        gathering.answered(before - inFlight.size());
+        gathering.answered(before - window.size());
         if (!completions.isEmpty()) {
             route.complete(completions);
         }
@@ -159,13 +151,16 @@ public final class MemberSession {
             opened(first.index());
             return;
         }
-        long sequence = firstInFlight();
+        long sequence = window.first();
         long known = sequence - first.sequence();
-        if (known < 0 || known >= run.size() || inFlight.isEmpty()) {
+        if (known < 0 || known >= run.size() || window.isEmpty()) {
             return;
         }
         long index = first.index() + known;
-        PendingAppend<?>[] appends = land(Math.min(run.size() - (int) known, inFlight.size()));
+        PendingAppend<?>[] appends = new PendingAppend<?>[Math.min(run.size() - (int) known, window.size())];
+        for (int i = 0; i < appends.length; i++) {
+            appends[i] = removeFirst();
+        }
         if (appends[0] instanceof PendingCommand) {
             claims.add(new CommittedCommands(session, sequence, index, appends));
             return;
@@ -178,22 +173,10 @@ public final class MemberSession {
         });
     }
 
-    private long firstInFlight() {
-        return nextSequence - inFlight.size();
-    }
-
-    /** Removes and returns the first {@code count} appends in flight. */
-    private PendingAppend<?>[] land(int count) {
-        PendingAppend<?>[] landed = new PendingAppend<?>[count];
-        for (int i = 0; i < count; i++) {
-            landed[i] = inFlight.remove();
-            inFlightBytes -= landed[i].payload().length;
-            landed[i].releasePayload();
-        }
-        while (toSend.size() > inFlight.size()) {
-            toSend.remove();
-        }
-        return landed;
+    private PendingAppend<?> removeFirst() {
+        PendingAppend<?> append = window.remove(window.first());
+        append.releasePayload();
+        return append;
     }
 
     /** The batcher through which callers submit appends. */
@@ -221,9 +204,9 @@ public final class MemberSession {
         opened(own.openedIndex());
         List<Runnable> completions = new ArrayList<>();
         List<CommittedCommands> claims = new ArrayList<>();
-        while (!inFlight.isEmpty() && firstInFlight() <= own.lastSequence()) {
-            long sequence = firstInFlight();
-            PendingAppend<?> first = land(1)[0];
+        while (!window.isEmpty() && window.first() <= own.lastSequence()) {
+            long sequence = window.first();
+            PendingAppend<?> first = removeFirst();
             if (first instanceof PendingPayload payload) {
                 completions.add(completion(payload, sequence, own));
             } else {
@@ -287,17 +270,11 @@ public final class MemberSession {
     /** Fails all pending appends because the member has stopped. */
     public void close(RaftException cause) {
         closed = cause;
-        List<Runnable> completions = new ArrayList<>();
-        for (PendingAppend<?> append : inFlight) {
-            RaftException unknown = new OutcomeUnknownException(
-                    "The append was sent, and the member stopped before the outcome was known: it may be committed, once.",
-                    cause);
-            completions.add(() -> append.fail(unknown));
-        }
+        List<Runnable> completions = failInFlight(() -> new OutcomeUnknownException(
+                "The append was sent, and the member stopped before the outcome was known: it may be committed, once.",
+                cause));
         completions.addAll(failures(unsent, cause));
-        inFlight.clear();
         unsent.clear();
-        toSend.clear();
         route.complete(completions);
     }
 
@@ -311,8 +288,7 @@ public final class MemberSession {
 
     private void sendAllAgain() {
         ticksWithoutProgress = 0;
-        toSend.clear();
-        toSend.addAll(inFlight);
+        window.rewind();
         if (session != 0 && !open) {
             route.open(session);
         }
@@ -327,69 +303,33 @@ public final class MemberSession {
             route.open(session);
         }
         while (open && ticksUntilRetry == 0) {
-            long sequence = nextSequence - toSend.size();
-            PendingAppend<?> first = next();
-            if (first == null) {
+            Packet.Append packet = window.nextPacket(session, openedIndex, unsent);
+            if (packet == null) {
                 return;
             }
-            route.append(
-                    new Packet.Append(session, openedIndex, sequence, false, first.machine(), payloadsFrom(first)));
+            window.sent(packet); // first, because an immediate rejection may reset the window
+            route.append(packet);
         }
     }
 
-    /** Collects the payloads of one packet, which are all for the same state machine. */
-    private List<byte[]> payloadsFrom(PendingAppend<?> first) {
-        List<byte[]> payloads = new ArrayList<>(Math.min(USUAL_PACKET, 1 + toSend.size() + unsent.size()));
-        long bytes = 0;
-        for (PendingAppend<?> append = first; append != null; append = next()) {
-            if (append.machine() != first.machine()) {
-                toSend.addFirst(append);
-                break;
-            }
-            payloads.add(append.payload());
-            bytes += append.payload().length;
-            if (bytes >= MAX_PACKET_BYTES) {
-                break;
-            }
-        }
-        return payloads;
-    }
-
-    /** Returns the next append to send. Retries come first. */
-    private @Nullable PendingAppend<?> next() {
-        PendingAppend<?> again = toSend.poll();
-        return again == null ? numberNext() : again;
-    }
-
-    private @Nullable PendingAppend<?> numberNext() {
-        while (inFlight.size() < MAX_IN_FLIGHT && inFlightBytes < MAX_IN_FLIGHT_BYTES) {
-            PendingAppend<?> next = unsent.poll();
-            if (next == null) {
-                return null;
-            }
-            if (next.send()) {
-                nextSequence++;
-                inFlight.add(next);
-                inFlightBytes += next.payload().length;
-                return next;
-            }
-        }
-        return null;
+    private boolean hasCapacity() {
+        return window.size() < MAX_IN_FLIGHT && window.bytes() < MAX_IN_FLIGHT_BYTES;
     }
 
     private void loseSession(String detail) {
-        List<Runnable> completions = new ArrayList<>();
-        for (PendingAppend<?> append : inFlight) {
-            RaftException unknown = new OutcomeUnknownException("The append was sent, and its session is gone ("
-                    + detail + "): it may have been committed, once. Pando does not retry it.");
-            completions.add(() -> append.fail(unknown));
-        }
-        inFlight.clear();
-        toSend.clear();
-        inFlightBytes = 0;
-        nextSequence = 1;
         open = false;
         session = 0;
-        route.complete(completions);
+        route.complete(failInFlight(() -> new OutcomeUnknownException("The append was sent, and its session is gone ("
+                + detail + "): it may have been committed, once. Pando does not retry it.")));
+    }
+
+    /** Empties the window, and returns the completions that fail its appends. */
+    private List<Runnable> failInFlight(Supplier<RaftException> failure) {
+        List<Runnable> completions = new ArrayList<>();
+        for (PendingAppend<?> append : window.reset()) {
+            RaftException cause = failure.get();
+            completions.add(() -> append.fail(cause));
+        }
+        return completions;
     }
 }

@@ -2,6 +2,7 @@ package dev.pando.runtime.append;
 
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
+import dev.pando.internal.InflightWindow;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
@@ -12,7 +13,8 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
  * <p>However the append ends, it releases its bytes in {@link PendingBytesLimiter} exactly once, before the caller is
  * notified. A caller that appends again at once therefore finds the capacity free.
  */
-public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permits PendingPayload, PendingCommand {
+public abstract sealed class PendingAppend<T> extends CompletableFuture<T> implements InflightWindow.Item
+        permits PendingPayload, PendingCommand {
     /** The append has no sequence number yet, and can be withdrawn without a trace. */
     private static final int QUEUED = 0;
 
@@ -38,12 +40,10 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
         this.payload = payload;
     }
 
-    /** The id of the command's state machine, or 0 for a raw append. */
-    abstract int machine();
-
     abstract PendingBytesLimiter room();
 
     /** Returns the payload, until it is {@linkplain #releasePayload released}. */
+    @Override
     public final byte[] payload() {
         return payload;
     }
@@ -58,8 +58,8 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
         state = bytes << PHASE_BITS | QUEUED;
     }
 
-    /** Marks the append as sent. Returns false if it was withdrawn and must not get a sequence number. */
-    final boolean send() {
+    @Override
+    public final boolean markSent() {
         if (isDone()) {
             withdraw();
         }

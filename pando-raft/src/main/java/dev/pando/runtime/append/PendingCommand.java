@@ -36,7 +36,7 @@ public final class PendingCommand<R> extends PendingAppend<R> {
     }
 
     @Override
-    int machine() {
+    public int machine() {
         return target.id;
     }
 

@@ -12,7 +12,7 @@ public final class PendingPayload extends PendingAppend<Appended> {
     }
 
     @Override
-    int machine() {
+    public int machine() {
         return 0;
     }
 

@@ -4,6 +4,7 @@ import dev.pando.Appended;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.InflightWindow;
 import dev.pando.runtime.session.Session;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An in-flight append of payloads with consecutive sequence numbers in one client session. Owned by a {@link
- * SessionProxy}.
+ * SessionProxy} and used on the node's event loop. The application chooses the numbers, so appends may overlap, leave
+ * gaps or arrive out of order. Each is therefore retried on its own, not from an {@link InflightWindow}.
  */
 public final class ProxiedAppend {
     private final long session;
@@ -102,7 +104,8 @@ public final class ProxiedAppend {
         do {
             int to = from;
             long bytes = 0;
-            while (to < payloads.size() && (to == from || bytes + payloads.get(to).length <= maxBytes)) {
+            while (to < payloads.size()
+                    && InflightWindow.isValidPacketSize(to - from + 1, bytes + payloads.get(to).length, maxBytes)) {
                 bytes += payloads.get(to).length;
                 to++;
             }
