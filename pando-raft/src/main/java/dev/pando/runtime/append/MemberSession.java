@@ -16,6 +16,10 @@ import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +35,12 @@ public final class MemberSession {
     private static final int MAX_BACKOFF_TICKS = 16;
 
     private final AppendBatcher gathering;
-    private final Route route;
+    private final Executor callbacks;
+    private final LongSupplier random;
     private final int retryTicks;
+    private final LongConsumer opener;
+    private final Consumer<Packet.Append> sender;
+    private final Consumer<List<CommittedCommands>> resultWaiters;
 
     /** Appends without a sequence number. */
     private final ArrayDeque<PendingAppend<?>> unsent = new ArrayDeque<>();
@@ -59,27 +67,28 @@ public final class MemberSession {
 
     private @Nullable RaftException closed;
 
-    /** What the session needs from its node. */
-    public interface Route {
-        /** Sends the append to the leader. On rejection, {@link #rejected} is called, possibly before this returns. */
-        void append(Packet.Append append);
-
-        void open(long session);
-
-        /** 64 random bits, not 0. */
-        long random();
-
-        /** Runs completions in this order, off the node's loop. */
-        void complete(List<Runnable> completions);
-
-        /** Registers committed commands that await their results, in log order. */
-        void claim(List<CommittedCommands> committed);
-    }
-
-    public MemberSession(EventLoop node, Route route, int retryTicks) {
-        this.gathering = new AppendBatcher(node, this::add);
-        this.route = route;
+    /**
+     * @param callbacks completes the callers' futures, off the node's loop
+     * @param random supplies 64 random bits, not 0
+     * @param opener asks the leader to open a session
+     * @param sender sends an append to the leader; may call {@link #rejected} before it returns
+     * @param resultWaiters receives committed commands that await their results, in log order
+     */
+    public MemberSession(
+            EventLoop loop,
+            Executor callbacks,
+            LongSupplier random,
+            int retryTicks,
+            LongConsumer opener,
+            Consumer<Packet.Append> sender,
+            Consumer<List<CommittedCommands>> resultWaiters) {
+        this.gathering = new AppendBatcher(loop, this::add);
+        this.callbacks = callbacks;
+        this.random = random;
         this.retryTicks = retryTicks;
+        this.opener = opener;
+        this.sender = sender;
+        this.resultWaiters = resultWaiters;
     }
 
     /** Returns the session id, or 0 before the first append. */
@@ -98,11 +107,11 @@ public final class MemberSession {
 
     void add(List<PendingAppend<?>> appends) {
         if (closed != null) {
-            route.complete(failures(appends, closed));
+            complete(failures(appends, closed));
             return;
         }
         if (refusal != null) {
-            route.complete(failures(appends, new ClosedException(refusal)));
+            complete(failures(appends, new ClosedException(refusal)));
             return;
         }
         unsent.addAll(appends);
@@ -134,13 +143,7 @@ public final class MemberSession {
             }
         }
         gathering.answered(before - window.size());
-        if (!completions.isEmpty()) {
-            route.complete(completions);
-        }
-        if (!claims.isEmpty()) {
-            route.claim(claims);
-        }
-        pump();
+        settle(completions, claims);
     }
 
     private void applied(EntryRun run, List<Runnable> completions, List<CommittedCommands> claims) {
@@ -171,6 +174,21 @@ public final class MemberSession {
                 ((PendingPayload) appends[i]).complete(new Appended(index + i, term));
             }
         });
+    }
+
+    /** Completes committed appends, passes on committed commands, and refills the window. */
+    private void settle(List<Runnable> completions, List<CommittedCommands> claims) {
+        complete(completions);
+        if (!claims.isEmpty()) {
+            resultWaiters.accept(claims);
+        }
+        pump();
+    }
+
+    private void complete(List<Runnable> completions) {
+        if (!completions.isEmpty()) {
+            callbacks.execute(() -> completions.forEach(Runnable::run));
+        }
     }
 
     private PendingAppend<?> removeFirst() {
@@ -213,11 +231,7 @@ public final class MemberSession {
                 claims.add(new CommittedCommands(session, sequence, own.lastIndex(), first));
             }
         }
-        route.complete(completions);
-        if (!claims.isEmpty()) {
-            route.claim(claims);
-        }
-        pump();
+        settle(completions, claims);
     }
 
     private static Runnable completion(PendingPayload append, long sequence, Session own) {
@@ -275,7 +289,7 @@ public final class MemberSession {
                 cause));
         completions.addAll(failures(unsent, cause));
         unsent.clear();
-        route.complete(completions);
+        complete(completions);
     }
 
     private static List<Runnable> failures(Iterable<PendingAppend<?>> appends, RaftException cause) {
@@ -290,7 +304,7 @@ public final class MemberSession {
         ticksWithoutProgress = 0;
         window.rewind();
         if (session != 0 && !open) {
-            route.open(session);
+            opener.accept(session);
         }
     }
 
@@ -299,8 +313,8 @@ public final class MemberSession {
             return;
         }
         if (session == 0) {
-            session = route.random();
-            route.open(session);
+            session = random.getAsLong();
+            opener.accept(session);
         }
         while (open && ticksUntilRetry == 0) {
             Packet.Append packet = window.nextPacket(session, openedIndex, unsent);
@@ -308,7 +322,7 @@ public final class MemberSession {
                 return;
             }
             window.sent(packet); // first, because an immediate rejection may reset the window
-            route.append(packet);
+            sender.accept(packet);
         }
     }
 
@@ -319,7 +333,7 @@ public final class MemberSession {
     private void loseSession(String detail) {
         open = false;
         session = 0;
-        route.complete(failInFlight(() -> new OutcomeUnknownException("The append was sent, and its session is gone ("
+        complete(failInFlight(() -> new OutcomeUnknownException("The append was sent, and its session is gone ("
                 + detail + "): it may have been committed, once. Pando does not retry it.")));
     }
 

@@ -30,31 +30,12 @@ final class PendingBytesLimiterTest {
     private static final Appended WHERE = new Appended(1, 1);
 
     private final PendingBytesLimiter room = new PendingBytesLimiter(ROOM_BYTES);
-    private final MemberSession session = new MemberSession(new ManualLoop(), new Unheard(), 100);
 
-    /** Nobody leads: what is sent is not heard of again. */
-    private static final class Unheard implements MemberSession.Route {
-        @Override
-        public void append(Packet.Append append) {}
-
-        @Override
-        public void open(long session) {}
-
-        @Override
-        public long random() {
-            return SESSION;
-        }
-
-        @Override
-        public void complete(List<Runnable> completions) {
-            completions.forEach(Runnable::run);
-        }
-
-        @Override
-        public void claim(List<CommittedCommands> committed) {
-            throw new UnsupportedOperationException();
-        }
-    }
+    /** There is no leader: nothing that is sent gets a response. */
+    private final MemberSession session =
+            new MemberSession(new ManualLoop(), Runnable::run, () -> SESSION, 100, id -> {}, append -> {}, commands -> {
+                throw new UnsupportedOperationException();
+            });
 
     private PendingPayload pending(int bytes) {
         assertThat(room.take(bytes)).isTrue();
