@@ -166,7 +166,13 @@ public final class RaftNode implements NodeContext, SnapshotListener {
         this.priorityMonitor = new LeaderPriorityMonitor(this, peers);
         this.stalledLeader = new StalledLeaderMonitor(this);
         this.memberSession = new MemberSession(
-                loop, new MemberSessionRoute(this, parts), parts.coreOptions().electionTicks());
+                loop,
+                parts.callbackLoop(),
+                parts.environment()::random,
+                electionTicks(),
+                session -> appends().openOwn(session),
+                append -> appends().fromHere(append),
+                this::claim);
         this.requests = new LeaderRequestRouter(this);
         this.membership = new ConfigChangeQueue(this, level, processes, dialer);
         this.unresponsiveMembers = new UnresponsiveMemberRemover(
