@@ -48,15 +48,15 @@ final class SessionMutants {
                     RAFT.edit("client/append/ClientAppender", """
                             progressNanos = loop.nanoTime();
                             isProbing = !window.isEmpty();
-                            startAgain();
+                            retryAll();
                             """, """
                             progressNanos = loop.nanoTime();
                             List<ClientAppend> again = window.reset();
                             for (int i = again.size() - 1; i >= 0; i--) {
                                 waiting.addFirst(again.get(i));
                             }
-                            drawSession();
-                            startAgain();
+                            newSession();
+                            retryAll();
                             """),
                     RAFT.edit(
                             "client/append/ClientAppend",

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 /**
  * Completes the futures of appends and releases their pending capacity. Actions that callers attach to a future run on
  * the executor, never on the loop, so an action that blocks on the client delays only other such actions.
+ * Called on the client's event loop.
  */
 public final class AppendCompleter {
     private final PendingLimiter limiter;
@@ -21,15 +22,15 @@ public final class AppendCompleter {
     }
 
     void succeed(ClientAppend append, Appended where) {
-        end(append, () -> append.result().complete(where));
+        finish(append, () -> append.result().complete(where));
     }
 
     void succeed(ClientCommand command, byte[] outcome) {
-        end(command, () -> command.outcome().complete(outcome));
+        finish(command, () -> command.outcome().complete(outcome));
     }
 
     void fail(ClientAppend append, RaftException why) {
-        end(append, () -> append.fail(why));
+        finish(append, () -> append.fail(why));
     }
 
     /** Passes the batched completions to the executor. Called at the end of each loop task that completed appends. */
@@ -41,7 +42,7 @@ public final class AppendCompleter {
         }
     }
 
-    private void end(ClientAppend append, Runnable completion) {
+    private void finish(ClientAppend append, Runnable completion) {
         if (append.isPrivate()) {
             complete(append, completion);
         } else {

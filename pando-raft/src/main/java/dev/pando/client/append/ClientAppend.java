@@ -7,7 +7,7 @@ import dev.pando.internal.InflightWindow;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A payload that a client is appending, with the future of its result. */
+/** A payload that a client is appending, with the future of its result. Thread-safe. */
 public class ClientAppend implements InflightWindow.Item {
     private final byte[] payload;
     private final CompletableFuture<Appended> result;
@@ -40,9 +40,9 @@ public class ClientAppend implements InflightWindow.Item {
         return new ClientAppend(payload, true);
     }
 
-    public static EntryTooLargeException tooLarge(int size, int bound) {
+    public static EntryTooLargeException tooLarge(int size, int maxEntryBytes) {
         return new EntryTooLargeException("A payload of " + size + " bytes exceeds the cluster's maximum entry size of "
-                + bound + " bytes. Split the payload, or raise the limit on all members.");
+                + maxEntryBytes + " bytes. Split the payload, or raise the limit on all members.");
     }
 
     @Override

@@ -48,14 +48,14 @@ public final class ClientAppender {
     /** The overhead that members count for each cached result. */
     private static final int RESULT_OVERHEAD_BYTES = 128;
 
-    private static final String LOST =
+    private static final String RESULT_LOST =
             "The command took effect once, but its result is no longer cached or is too large to send to a client.";
 
     private final ClientLoop loop;
     private final FailoverConnection link;
     private final RandomGenerator random;
     private final LongSupplier requestIds;
-    private final AppendCompleter outcomes;
+    private final AppendCompleter completer;
     private final Backoff backoff;
     private final long ttlMs;
 
@@ -96,7 +96,7 @@ public final class ClientAppender {
     private long resultBytes;
 
     /** Why the last member used does not apply commands; empty if no halt is known. */
-    private volatile String halted = "";
+    private volatile String haltReason = "";
 
     private final SessionKeepAlive keepAlive;
 
@@ -109,19 +109,19 @@ public final class ClientAppender {
             FailoverConnection link,
             RandomGenerator random,
             LongSupplier requestIds,
-            AppendCompleter outcomes,
+            AppendCompleter completer,
             long ttlMs) {
         this.loop = loop;
         this.link = link;
         this.random = random;
         this.requestIds = requestIds;
-        this.outcomes = outcomes;
+        this.completer = completer;
         this.backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(100), random);
         this.ttlMs = ttlMs;
         this.keepAlive = new SessionKeepAlive(loop, ttlMs, new SessionKeepAlive.Session() {
             @Override
-            public void renew(boolean isRepeated) {
-                renewSession(isRepeated);
+            public void renew(boolean isRetry) {
+                renewSession(isRetry);
             }
 
             @Override
@@ -129,10 +129,10 @@ public final class ClientAppender {
                 forgetIdleSession();
             }
         });
-        drawSession();
+        newSession();
     }
 
-    boolean isIdle() {
+    private boolean isIdle() {
         return waiting.isEmpty() && window.isEmpty();
     }
 
@@ -161,7 +161,7 @@ public final class ClientAppender {
         }
         progressNanos = loop.nanoTime();
         isProbing = !window.isEmpty();
-        startAgain();
+        retryAll();
     }
 
     public void linkDown() {
@@ -199,7 +199,7 @@ public final class ClientAppender {
         if (opened.session() == session && !isOpen) {
             isOpen = true;
             openedIndex = opened.index();
-            keepAlive.begin();
+            keepAlive.start();
             madeProgress();
             proceed();
         }
@@ -231,7 +231,7 @@ public final class ClientAppender {
             ClientAppend append = window.get(sequence);
             if (append != null && append.machine() == 0) {
                 window.remove(sequence);
-                outcomes.succeed(append, new Appended(run.firstIndex() + sequence - run.firstSequence(), run.term()));
+                completer.succeed(append, new Appended(run.firstIndex() + sequence - run.firstSequence(), run.term()));
                 hasProgress = true;
             }
         }
@@ -252,7 +252,7 @@ public final class ClientAppender {
             sequence++;
         }
         if (hasProgress) {
-            halted = "";
+            haltReason = "";
             onAcknowledged();
         }
     }
@@ -264,9 +264,9 @@ public final class ClientAppender {
         window.remove(sequence);
         resultBytes = Math.max(outcome.length, resultBytes - resultBytes / 64);
         if (outcome.length == 0) {
-            outcomes.fail(command, new OutcomeUnknownException(LOST));
+            completer.fail(command, new OutcomeUnknownException(RESULT_LOST));
         } else {
-            outcomes.succeed(command, outcome);
+            completer.succeed(command, outcome);
         }
         return true;
     }
@@ -301,12 +301,12 @@ public final class ClientAppender {
 
     /** Returns why pending commands are stalled, for error messages; empty if unknown. Thread-safe. */
     public String whyHalted() {
-        return halted;
+        return haltReason;
     }
 
     /** Fails over because this member's state machines have halted. Backs off first, since all may have halted. */
     private void failOverAfterHalt(String why) {
-        halted = " " + why;
+        haltReason = " " + why;
         if (backoffTimer == null) {
             stopResponseTimer();
             backoffTimer = loop.schedule(HALTED_BACKOFF_NANOS, () -> {
@@ -323,7 +323,7 @@ public final class ClientAppender {
     /** Fails all pending appends. */
     public void close(String why) {
         stopTimers();
-        keepAlive.end();
+        keepAlive.stop();
         failSent(append -> new OutcomeUnknownException(why + " The request was sent and may still be committed."));
         failWaiting(append -> new NotDoneException(why + " The request was not sent."));
     }
@@ -335,8 +335,8 @@ public final class ClientAppender {
     }
 
     /** Sends a renewal even if appends are in flight, because their acknowledgements may refer to old entries. */
-    private void renewSession(boolean isRepeated) {
-        if (isRepeated && window.isEmpty() && link.isUp() && isStalled()) {
+    private void renewSession(boolean isRetry) {
+        if (isRetry && window.isEmpty() && link.isUp() && isStalled()) {
             link.failOver("The member did not renew this client's session.");
         }
         link.need();
@@ -347,7 +347,7 @@ public final class ClientAppender {
     private void forgetIdleSession() {
         if (isOpen && window.isEmpty()) {
             window.reset();
-            drawSession();
+            newSession();
             proceed();
         }
     }
@@ -355,11 +355,11 @@ public final class ClientAppender {
     /** Returns whether the next queued append may get a sequence number. */
     private boolean hasCapacity() {
         ClientAppend next = waiting.peek();
-        boolean areResultsHeld = next == null
+        boolean doResultsFit = next == null
                 || next.machine() == 0
                 || window.isEmpty()
                 || window.size() * (resultBytes + RESULT_OVERHEAD_BYTES) < MAX_RESULT_BYTES_IN_FLIGHT;
-        return window.size() < MAX_IN_FLIGHT && areResultsHeld;
+        return window.size() < MAX_IN_FLIGHT && doResultsFit;
     }
 
     private void madeProgress() {
@@ -395,7 +395,7 @@ public final class ClientAppender {
         return loop.nanoTime() - progressNanos >= FAILOVER_AFTER_NANOS;
     }
 
-    private void startAgain() {
+    private void retryAll() {
         stopTimers();
         rewind();
         proceed();
@@ -430,7 +430,7 @@ public final class ClientAppender {
         } else {
             responseTimeoutNanos = Math.min(MAX_RESPONSE_TIMEOUT_NANOS, 2 * responseTimeoutNanos);
             isProbing = true;
-            startAgain();
+            retryAll();
         }
     }
 
@@ -453,35 +453,35 @@ public final class ClientAppender {
     private void abandonSession(String why) {
         stopTimers();
         FailoverConnection.Peer peer = link.peer();
-        int bound = peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes();
-        failSent(append -> append.payload().length > bound
-                ? ClientAppend.tooLarge(append.payload().length, bound)
+        int maxEntryBytes = peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes();
+        failSent(append -> append.payload().length > maxEntryBytes
+                ? ClientAppend.tooLarge(append.payload().length, maxEntryBytes)
                 : new OutcomeUnknownException(why + " The request was sent and may have been committed earlier."));
-        drawSession();
+        newSession();
         proceed();
     }
 
     private void failSent(Function<ClientAppend, RaftException> why) {
         packetEnds.clear();
         for (ClientAppend append : window.reset()) {
-            outcomes.fail(append, why.apply(append));
+            completer.fail(append, why.apply(append));
         }
     }
 
     private void failWaiting(Function<ClientAppend, RaftException> why) {
         for (ClientAppend append = waiting.poll(); append != null; append = waiting.poll()) {
             if (append.withdraw()) {
-                outcomes.fail(append, why.apply(append));
+                completer.fail(append, why.apply(append));
             }
         }
     }
 
-    private void drawSession() {
+    private void newSession() {
         do {
             session = random.nextLong();
         } while (session == 0);
         isOpen = false;
         openRequest = 0;
-        keepAlive.end();
+        keepAlive.stop();
     }
 }

@@ -28,8 +28,8 @@ final class SessionKeepAlive {
 
     /** The session to keep alive. Called on the loop. */
     interface Session {
-        /** @param isRepeated whether an earlier renewal request went unconfirmed */
-        void renew(boolean isRepeated);
+        /** @param isRetry whether an earlier renewal request went unconfirmed */
+        void renew(boolean isRetry);
 
         /**
          * Called after a whole time to live without confirmation. The session is abandoned unless appends are in
@@ -50,8 +50,8 @@ final class SessionKeepAlive {
     }
 
     /** Starts tracking a newly opened session. */
-    void begin() {
-        end();
+    void start() {
+        stop();
         recordActivity();
         scheduleCheck(INTERVALS_BEFORE_RENEWAL * intervalNanos);
     }
@@ -63,7 +63,7 @@ final class SessionKeepAlive {
     }
 
     /** Stops tracking the session. */
-    void end() {
+    void stop() {
         isDue = false;
         if (timer != null) {
             timer.cancel();

@@ -29,26 +29,26 @@ public final class AppendBatcher {
     /** Bounds the back-off after unsuccessful waits: the node still tries once in 2^6 batches. */
     private static final int MAX_MISSES = 6;
 
-    private final EventLoop node;
-    private final Consumer<List<PendingAppend<?>>> taker;
+    private final EventLoop loop;
+    private final Consumer<List<PendingAppend<?>>> consumer;
 
     // Guarded by this.
     private List<PendingAppend<?>> appends = new ArrayList<>();
     private boolean closed;
 
     /** The batch size at which the node takes the appends. */
-    private int wanted = 1;
+    private int targetSize = 1;
 
     // The fields below belong to the node's loop.
 
-    /** An empty list that alternates with {@link #appends}. Null while the taker holds it. */
+    /** An empty list that alternates with {@link #appends}. Null while the consumer holds it. */
     private @Nullable List<PendingAppend<?>> spare;
 
     /** Ends the current wait; null while the node is not waiting. */
     private EventLoop.@Nullable Timer timeout;
 
     /** Whether the node is waiting for returning callers rather than for a batch in flight. */
-    private boolean areExpected;
+    private boolean isAwaitingCallers;
 
     /** How many consecutive waits for returning callers were unsuccessful, up to a bound. */
     private int misses;
@@ -56,10 +56,10 @@ public final class AppendBatcher {
     /** How many waits were skipped since the last one. */
     private int skipped;
 
-    /** @param taker receives each batch on the node's loop, in a list that it must not keep */
-    AppendBatcher(EventLoop node, Consumer<List<PendingAppend<?>>> taker) {
-        this.node = node;
-        this.taker = taker;
+    /** @param consumer receives each batch on the node's loop, in a list that it must not keep */
+    AppendBatcher(EventLoop loop, Consumer<List<PendingAppend<?>>> consumer) {
+        this.loop = loop;
+        this.consumer = consumer;
     }
 
     /** Queues an append. Returns false if the batcher is closed. Called by any thread. */
@@ -70,33 +70,33 @@ public final class AppendBatcher {
                 return false;
             }
             appends.add(append);
-            isDue = appends.size() == wanted;
+            isDue = appends.size() == targetSize;
         }
         if (isDue) {
-            node.execute(this::haveCome);
+            loop.execute(this::flushIfDue);
         }
         return true;
     }
 
     /** Reports that this many callers' appends are about to complete. Called on the node's loop. */
-    void answered(int callers) {
+    void completing(int callers) {
         if (callers == 0) {
             return;
         }
-        int together = callers + (areExpected ? wanted() : size());
-        if (areExpected) {
-            await(together); // keeps the current deadline
-        } else if (together > 1 && isToBeTried()) {
+        int expected = callers + (isAwaitingCallers ? targetSize() : size());
+        if (isAwaitingCallers) {
+            await(expected); // keeps the current deadline
+        } else if (expected > 1 && shouldAwaitCallers()) {
             stopWaiting();
-            timeout = node.schedule(MAX_WAIT_NANOS, this::giveUp);
-            areExpected = true;
-            await(together);
+            timeout = loop.schedule(MAX_WAIT_NANOS, this::onTimeout);
+            isAwaitingCallers = true;
+            await(expected);
         } else {
-            handOverAll();
+            flush();
         }
     }
 
-    private boolean isToBeTried() {
+    private boolean shouldAwaitCallers() {
         if (skipped < (1 << misses) - 1) {
             skipped++;
             return false;
@@ -105,31 +105,31 @@ public final class AppendBatcher {
         return true;
     }
 
-    private void haveCome() {
-        if (size() >= wanted()) { // otherwise the batch was taken in the meantime
-            if (areExpected) {
+    private void flushIfDue() {
+        if (size() >= targetSize()) { // otherwise the batch was taken in the meantime
+            if (isAwaitingCallers) {
                 misses = 0;
             }
-            handOverAll();
+            flush();
         }
     }
 
-    private void await(int number) {
-        boolean haveCome;
+    private void await(int size) {
+        boolean isDue;
         synchronized (this) {
-            wanted = Math.min(FULL_BATCH, number);
-            haveCome = appends.size() >= wanted;
+            targetSize = Math.min(FULL_BATCH, size);
+            isDue = appends.size() >= targetSize;
         }
-        if (haveCome) {
-            handOverAll();
+        if (isDue) {
+            flush();
         }
     }
 
-    private void giveUp() {
-        if (areExpected) {
+    private void onTimeout() {
+        if (isAwaitingCallers) {
             misses = Math.min(MAX_MISSES, misses + 1);
         }
-        handOverAll();
+        flush();
     }
 
     private void stopWaiting() {
@@ -140,39 +140,39 @@ public final class AppendBatcher {
     }
 
     /** Passes on the queued appends now, ahead of whatever the node does next. Called on the node's loop. */
-    void handOverAll() {
+    void flush() {
         stopWaiting();
-        areExpected = false;
-        List<PendingAppend<?>> taken;
+        isAwaitingCallers = false;
+        List<PendingAppend<?>> batch;
         synchronized (this) {
             if (appends.isEmpty()) {
-                wanted = 1;
+                targetSize = 1;
                 return; // keep the list, which other threads may add to now
             }
-            taken = appends;
+            batch = appends;
             appends = spare == null ? new ArrayList<>() : spare;
-            wanted = FULL_BATCH;
+            targetSize = FULL_BATCH;
         }
-        timeout = node.schedule(MAX_WAIT_NANOS, this::giveUp);
+        timeout = loop.schedule(MAX_WAIT_NANOS, this::onTimeout);
         spare = null;
-        taker.accept(taken);
-        taken.clear();
-        spare = taken;
+        consumer.accept(batch);
+        batch.clear();
+        spare = batch;
     }
 
     private synchronized int size() {
         return appends.size();
     }
 
-    private synchronized int wanted() {
-        return wanted;
+    private synchronized int targetSize() {
+        return targetSize;
     }
 
     /** Closes the batcher and returns the appends that were still queued. */
     public synchronized List<PendingAppend<?>> close() {
         closed = true;
-        List<PendingAppend<?>> left = appends;
+        List<PendingAppend<?>> queued = appends;
         appends = new ArrayList<>();
-        return left;
+        return queued;
     }
 }

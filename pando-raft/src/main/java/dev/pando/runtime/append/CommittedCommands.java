@@ -20,9 +20,9 @@ public final class CommittedCommands {
     private final PendingAppend<?>[] commands;
     private final CommandOutcome<?>[] outcomes;
 
-    // Positions in the arrays: commands before "answered" have a completion, those before "settled" have an outcome,
+    // Positions in the arrays: commands before "completed" have a completion, those before "settled" have an outcome,
     // and those from "end" on were abandoned.
-    private int answered;
+    private int completed;
     private int settled;
     private int end;
 
@@ -48,21 +48,21 @@ public final class CommittedCommands {
     }
 
     /** Records the outcome of an applied command, if it is the next one of these. */
-    public void carriedOut(long itsSession, long sequence, CommandOutcome<?> outcome) {
-        if (itsSession == session && sequence == firstSequence + settled) {
+    public void carriedOut(long commandSession, long sequence, CommandOutcome<?> outcome) {
+        if (commandSession == session && sequence == firstSequence + settled) {
             outcomes[settled++] = outcome;
         }
     }
 
     /** Adds the completions of the commands that were applied since the last call. */
-    public void answerInto(List<Runnable> answers) {
-        int from = answered;
+    public void answerInto(List<Runnable> completions) {
+        int from = completed;
         int to = settled;
         if (from < to) {
-            answered = to;
-            answers.add(() -> {
+            completed = to;
+            completions.add(() -> {
                 for (int i = from; i < to; i++) {
-                    command(i).carriedOut(outcomes[i]);
+                    command(i).completeWith(outcomes[i]);
                 }
             });
         }
@@ -72,17 +72,17 @@ public final class CommittedCommands {
      * Adds the completions of all commands up to an applied index. Outcomes that were not observed come from the result
      * cache.
      */
-    public void answerUpTo(long index, ResultCache results, List<Runnable> answers) {
-        answerInto(answers);
+    public void answerUpTo(long index, ResultCache results, List<Runnable> completions) {
+        answerInto(completions);
         while (settled < end && firstIndex + settled <= index) {
-            answers.add(answer(command(settled), results.find(session, firstSequence + settled)));
-            answered = ++settled;
+            completions.add(completion(command(settled), results.find(session, firstSequence + settled)));
+            completed = ++settled;
         }
     }
 
-    private static Runnable answer(PendingCommand<?> command, byte @Nullable [] kept) {
-        if (kept != null) {
-            return () -> command.carriedOut(kept);
+    private static Runnable completion(PendingCommand<?> command, byte @Nullable [] cached) {
+        if (cached != null) {
+            return () -> command.completeWith(cached);
         }
         RaftException lost = new OutcomeUnknownException(
                 "The command has taken effect, once, but its result is no longer known because a snapshot replaced its entry.");
@@ -96,7 +96,7 @@ public final class CommittedCommands {
         return Arrays.asList(commands).subList(end, before);
     }
 
-    private PendingCommand<?> command(int place) {
-        return (PendingCommand<?>) commands[place];
+    private PendingCommand<?> command(int position) {
+        return (PendingCommand<?>) commands[position];
     }
 }

@@ -34,7 +34,7 @@ public final class MemberSession {
     private static final long MAX_IN_FLIGHT_BYTES = 32 << 20;
     private static final int MAX_BACKOFF_TICKS = 16;
 
-    private final AppendBatcher gathering;
+    private final AppendBatcher batcher;
     private final Executor callbacks;
     private final LongSupplier random;
     private final int retryTicks;
@@ -63,9 +63,9 @@ public final class MemberSession {
     private int ticksWithoutProgress;
 
     /** Why new appends are rejected; null while they are accepted. */
-    private @Nullable String refusal;
+    private @Nullable String rejectionMessage;
 
-    private @Nullable RaftException closed;
+    private @Nullable RaftException closeCause;
 
     /**
      * @param callbacks completes the callers' futures, off the node's loop
@@ -82,7 +82,7 @@ public final class MemberSession {
             LongConsumer opener,
             Consumer<Packet.Append> sender,
             Consumer<List<CommittedCommands>> resultWaiters) {
-        this.gathering = new AppendBatcher(loop, this::add);
+        this.batcher = new AppendBatcher(loop, this::add);
         this.callbacks = callbacks;
         this.random = random;
         this.retryTicks = retryTicks;
@@ -96,6 +96,11 @@ public final class MemberSession {
         return session;
     }
 
+    /** The batcher through which callers submit appends. */
+    public AppendBatcher gathering() {
+        return batcher;
+    }
+
     public boolean isIdle() {
         return unsent.isEmpty() && window.isEmpty();
     }
@@ -106,27 +111,27 @@ public final class MemberSession {
     }
 
     void add(List<PendingAppend<?>> appends) {
-        if (closed != null) {
-            complete(failures(appends, closed));
+        if (closeCause != null) {
+            complete(failures(appends, closeCause));
             return;
         }
-        if (refusal != null) {
-            complete(failures(appends, new ClosedException(refusal)));
+        if (rejectionMessage != null) {
+            complete(failures(appends, new ClosedException(rejectionMessage)));
             return;
         }
         unsent.addAll(appends);
-        pump();
+        sendPending();
     }
 
     /** Rejects new appends. Earlier ones still complete. */
     public void refuseMore(String why) {
-        gathering.handOverAll();
-        refusal = why;
+        batcher.flush();
+        rejectionMessage = why;
     }
 
     /** Accepts appends again. */
     public void takeMore() {
-        refusal = null;
+        rejectionMessage = null;
     }
 
     /** Completes this session's appends among the applied entries. */
@@ -135,18 +140,18 @@ public final class MemberSession {
             return;
         }
         List<Runnable> completions = new ArrayList<>();
-        List<CommittedCommands> claims = new ArrayList<>();
+        List<CommittedCommands> commands = new ArrayList<>();
         int before = window.size();
         for (EntryRun run : Entries.runsOf(entries)) {
             if (run.first().session() == session) {
-                applied(run, completions, claims);
+                applied(run, completions, commands);
             }
         }
-        gathering.answered(before - window.size());
-        settle(completions, claims);
+        batcher.completing(before - window.size());
+        settle(completions, commands);
     }
 
-    private void applied(EntryRun run, List<Runnable> completions, List<CommittedCommands> claims) {
+    private void applied(EntryRun run, List<Runnable> completions, List<CommittedCommands> commands) {
         ticksWithoutProgress = 0;
         backoffTicks = 1;
         LogEntry first = run.first();
@@ -155,17 +160,17 @@ public final class MemberSession {
             return;
         }
         long sequence = window.first();
-        long known = sequence - first.sequence();
-        if (known < 0 || known >= run.size() || window.isEmpty()) {
+        long alreadyApplied = sequence - first.sequence();
+        if (alreadyApplied < 0 || alreadyApplied >= run.size() || window.isEmpty()) {
             return;
         }
-        long index = first.index() + known;
-        PendingAppend<?>[] appends = new PendingAppend<?>[Math.min(run.size() - (int) known, window.size())];
+        long index = first.index() + alreadyApplied;
+        PendingAppend<?>[] appends = new PendingAppend<?>[Math.min(run.size() - (int) alreadyApplied, window.size())];
         for (int i = 0; i < appends.length; i++) {
             appends[i] = removeFirst();
         }
         if (appends[0] instanceof PendingCommand) {
-            claims.add(new CommittedCommands(session, sequence, index, appends));
+            commands.add(new CommittedCommands(session, sequence, index, appends));
             return;
         }
         long term = first.term();
@@ -177,12 +182,12 @@ public final class MemberSession {
     }
 
     /** Completes committed appends, passes on committed commands, and refills the window. */
-    private void settle(List<Runnable> completions, List<CommittedCommands> claims) {
+    private void settle(List<Runnable> completions, List<CommittedCommands> commands) {
         complete(completions);
-        if (!claims.isEmpty()) {
-            resultWaiters.accept(claims);
+        if (!commands.isEmpty()) {
+            resultWaiters.accept(commands);
         }
-        pump();
+        sendPending();
     }
 
     private void complete(List<Runnable> completions) {
@@ -195,11 +200,6 @@ public final class MemberSession {
         PendingAppend<?> append = window.remove(window.first());
         append.releasePayload();
         return append;
-    }
-
-    /** The batcher through which callers submit appends. */
-    public AppendBatcher gathering() {
-        return gathering;
     }
 
     /** Records only the first opening. If the id is opened again, the session was lost, which the leader reports. */
@@ -221,17 +221,17 @@ public final class MemberSession {
         }
         opened(own.openedIndex());
         List<Runnable> completions = new ArrayList<>();
-        List<CommittedCommands> claims = new ArrayList<>();
+        List<CommittedCommands> commands = new ArrayList<>();
         while (!window.isEmpty() && window.first() <= own.lastSequence()) {
             long sequence = window.first();
             PendingAppend<?> first = removeFirst();
             if (first instanceof PendingPayload payload) {
                 completions.add(completion(payload, sequence, own));
             } else {
-                claims.add(new CommittedCommands(session, sequence, own.lastIndex(), first));
+                commands.add(new CommittedCommands(session, sequence, own.lastIndex(), first));
             }
         }
-        settle(completions, claims);
+        settle(completions, commands);
     }
 
     private static Runnable completion(PendingPayload append, long sequence, Session own) {
@@ -246,17 +246,17 @@ public final class MemberSession {
     }
 
     /** Handles a rejection by the leader, or by a member on the way to it. */
-    void rejected(Packet.Refusal refusal) {
-        boolean isPermanent = refusal.code() == Packet.Refusal.Code.NO_SESSION
-                || refusal.code()
-                        == Packet.Refusal.Code.INVALID; // later appends would wait for the rejected one forever
+    void rejected(Packet.Refusal reason) {
+        // INVALID ends the session too, because later appends would wait for the rejected one forever.
+        boolean isPermanent =
+                reason.code() == Packet.Refusal.Code.NO_SESSION || reason.code() == Packet.Refusal.Code.INVALID;
         if (isPermanent && open) {
-            loseSession(refusal.detail());
+            loseSession(reason.detail());
         }
         // Back off once per burst of rejections, and longer each time that nothing was applied in between.
         if (ticksUntilRetry == 0) {
             backoffTicks =
-                    refusal.code() == Packet.Refusal.Code.BUSY ? Math.min(MAX_BACKOFF_TICKS, 2 * backoffTicks) : 1;
+                    reason.code() == Packet.Refusal.Code.BUSY ? Math.min(MAX_BACKOFF_TICKS, 2 * backoffTicks) : 1;
             ticksUntilRetry = backoffTicks;
         }
     }
@@ -264,8 +264,8 @@ public final class MemberSession {
     /** Retries all appends in flight, because the leader or the connection to it has changed. */
     public void leaderChanged() {
         ticksUntilRetry = 0;
-        sendAllAgain();
-        pump();
+        retryAll();
+        sendPending();
     }
 
     public void tick() {
@@ -274,16 +274,16 @@ public final class MemberSession {
             return;
         }
         if (ticksUntilRetry > 0 && --ticksUntilRetry == 0) {
-            sendAllAgain();
+            retryAll();
         } else if (++ticksWithoutProgress >= retryTicks) {
-            sendAllAgain();
+            retryAll();
         }
-        pump();
+        sendPending();
     }
 
     /** Fails all pending appends because the member has stopped. */
     public void close(RaftException cause) {
-        closed = cause;
+        closeCause = cause;
         List<Runnable> completions = failInFlight(() -> new OutcomeUnknownException(
                 "The append was sent, and the member stopped before the outcome was known: it may be committed, once.",
                 cause));
@@ -300,7 +300,7 @@ public final class MemberSession {
         return completions;
     }
 
-    private void sendAllAgain() {
+    private void retryAll() {
         ticksWithoutProgress = 0;
         window.rewind();
         if (session != 0 && !open) {
@@ -308,8 +308,8 @@ public final class MemberSession {
         }
     }
 
-    private void pump() {
-        if (isIdle() || closed != null) {
+    private void sendPending() {
+        if (isIdle() || closeCause != null) {
             return;
         }
         if (session == 0) {

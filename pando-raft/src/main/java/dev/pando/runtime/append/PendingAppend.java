@@ -40,7 +40,7 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> imple
         this.payload = payload;
     }
 
-    abstract PendingBytesLimiter room();
+    abstract PendingBytesLimiter limiter();
 
     /** Returns the payload, until it is {@linkplain #releasePayload released}. */
     @Override
@@ -71,7 +71,7 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> imple
         boolean isWithdrawn = leaveQueue(WITHDRAWN) != SENT;
         if (isWithdrawn) {
             releasePayload();
-            giveBack(); // the caller may have completed the future in a way that is not overridden here
+            releaseBytes(); // the caller may have completed the future in a way that is not overridden here
         }
         return isWithdrawn;
     }
@@ -79,17 +79,17 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> imple
     /** Moves a queued append to the phase, and returns the previous phase. */
     private int leaveQueue(int phase) {
         while (true) {
-            int now = state;
-            if ((now & PHASE) != QUEUED || STATE.compareAndSet(this, now, now | phase)) {
-                return now & PHASE;
+            int current = state;
+            if ((current & PHASE) != QUEUED || STATE.compareAndSet(this, current, current | phase)) {
+                return current & PHASE;
             }
         }
     }
 
-    private void giveBack() {
-        for (int now = state; now > PHASE; now = state) {
-            if (STATE.compareAndSet(this, now, now & PHASE)) {
-                room().giveBack(now >> PHASE_BITS);
+    private void releaseBytes() {
+        for (int current = state; current > PHASE; current = state) {
+            if (STATE.compareAndSet(this, current, current & PHASE)) {
+                limiter().release(current >> PHASE_BITS);
             }
         }
     }
@@ -107,19 +107,19 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> imple
 
     @Override
     public final boolean complete(T value) {
-        giveBack();
+        releaseBytes();
         return super.complete(value);
     }
 
     @Override
     public final boolean completeExceptionally(Throwable cause) {
-        giveBack();
+        releaseBytes();
         return super.completeExceptionally(cause);
     }
 
     @Override
     public final boolean cancel(boolean mayInterrupt) {
-        giveBack();
+        releaseBytes();
         return super.cancel(mayInterrupt);
     }
 }

@@ -21,24 +21,24 @@ public final class PendingBytesLimiter {
     }
 
     /** Reserves the bytes if they fit, or if the limiter is closed. */
-    public boolean take(int wanted) {
+    public boolean take(int size) {
         while (true) {
-            long now = bytes.get();
-            if (!fits(now, wanted)) {
+            long pending = bytes.get();
+            if (!fits(pending, size)) {
                 return false;
             }
-            if (bytes.compareAndSet(now, now + wanted)) {
+            if (bytes.compareAndSet(pending, pending + size)) {
                 return true;
             }
         }
     }
 
-    private boolean fits(long now, int wanted) {
-        return closed || now == 0 || now + wanted <= maxBytes;
+    private boolean fits(long pending, int size) {
+        return closed || pending == 0 || pending + size <= maxBytes;
     }
 
-    void giveBack(int given) {
-        bytes.addAndGet(-given);
+    void release(int size) {
+        bytes.addAndGet(-size);
         if (waiting > 0) {
             synchronized (this) {
                 notifyAll();
@@ -59,10 +59,10 @@ public final class PendingBytesLimiter {
      *
      * @return false on timeout
      */
-    public synchronized boolean await(int wanted, long deadlineNanos) throws InterruptedException {
+    public synchronized boolean await(int size, long deadlineNanos) throws InterruptedException {
         waiting++;
         try {
-            while (!fits(bytes.get(), wanted)) {
+            while (!fits(bytes.get(), size)) {
                 long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
                 if (leftMs <= 0) {
                     return false;

@@ -12,12 +12,12 @@ public final class PendingCommand<R> extends PendingAppend<R> {
     public static final class Target<C, R> {
         private final MachineType<C, R> type;
         private final int id;
-        private final PendingBytesLimiter room;
+        private final PendingBytesLimiter limiter;
 
-        public Target(MachineType<C, R> type, PendingBytesLimiter room) {
+        public Target(MachineType<C, R> type, PendingBytesLimiter limiter) {
             this.type = type;
             this.id = type.id();
-            this.room = room;
+            this.limiter = limiter;
         }
 
         /** The state machine's id in log entries. */
@@ -41,25 +41,25 @@ public final class PendingCommand<R> extends PendingAppend<R> {
     }
 
     @Override
-    PendingBytesLimiter room() {
-        return target.room;
+    PendingBytesLimiter limiter() {
+        return target.limiter;
     }
 
     /** Completes the future with the state machine's outcome. */
     @SuppressWarnings("unchecked") // the outcome comes from the state machine of this type
-    void carriedOut(CommandOutcome<?> outcome) {
-        CommandOutcome<R> ours = (CommandOutcome<R>) outcome;
+    void completeWith(CommandOutcome<?> outcome) {
+        CommandOutcome<R> typed = (CommandOutcome<R>) outcome;
         try {
-            complete(ours.get());
+            complete(typed.get());
         } catch (RaftException e) {
             completeExceptionally(e);
         }
     }
 
     /** Completes the future with a cached outcome. */
-    void carriedOut(byte[] encoded) {
+    void completeWith(byte[] encoded) {
         try {
-            carriedOut(CommandOutcome.decode(encoded, target.type.results()));
+            completeWith(CommandOutcome.decode(encoded, target.type.results()));
         } catch (RuntimeException | Error e) {
             completeExceptionally(e); // the application's codec failed
         }

@@ -4,11 +4,11 @@ import dev.pando.Appended;
 
 /** A local caller's raw append, which completes with its position in the log. */
 public final class PendingPayload extends PendingAppend<Appended> {
-    private final PendingBytesLimiter room;
+    private final PendingBytesLimiter limiter;
 
-    public PendingPayload(PendingBytesLimiter room, byte[] payload) {
+    public PendingPayload(PendingBytesLimiter limiter, byte[] payload) {
         super(payload);
-        this.room = room;
+        this.limiter = limiter;
     }
 
     @Override
@@ -17,7 +17,7 @@ public final class PendingPayload extends PendingAppend<Appended> {
     }
 
     @Override
-    PendingBytesLimiter room() {
-        return room;
+    PendingBytesLimiter limiter() {
+        return limiter;
     }
 }

@@ -35,10 +35,8 @@ public final class ProxiedAppend {
     private int missing;
     private boolean isSent;
     private boolean isFinished;
-    private @Nullable Refusal refusal;
-
-    /** The number of rejections so far. */
-    private int refusals;
+    private @Nullable Refusal rejection;
+    private int rejections;
 
     private EventLoop.@Nullable Timer deadlineTimer;
     private EventLoop.@Nullable Timer retryTimer;
@@ -73,7 +71,6 @@ public final class ProxiedAppend {
         return payloads.stream().mapToInt(payload -> payload.length).max().orElse(0);
     }
 
-    /** The total size of the payloads, in bytes. */
     long bytes() {
         return payloads.stream().mapToLong(payload -> payload.length).sum();
     }
@@ -87,12 +84,12 @@ public final class ProxiedAppend {
         return isSent;
     }
 
-    boolean has(long sequence) {
+    boolean contains(long sequence) {
         return sequence >= first && sequence < first + Math.max(1, payloads.size());
     }
 
     /** Whether the append took effect so long ago that the session no longer records its log position. */
-    boolean isForgottenBy(Session known) {
+    boolean isTooOldFor(Session known) {
         return !isRenewal() && known.openedIndex() == opened && first <= known.lastSequence() - Session.WINDOW;
     }
 
@@ -133,34 +130,34 @@ public final class ProxiedAppend {
 
     private void setOutcome(long sequence, Object outcome) {
         if (sequence >= first && sequence < first + payloads.size()) {
-            int place = (int) (sequence - first);
-            missing -= outcomes[place] == null ? 1 : 0;
-            outcomes[place] = outcome;
+            int position = (int) (sequence - first);
+            missing -= outcomes[position] == null ? 1 : 0;
+            outcomes[position] = outcome;
         }
     }
 
-    boolean isAnswered() {
+    boolean isComplete() {
         return missing == 0;
     }
 
     /** Records a retryable rejection. */
-    void refused(Refusal why) {
-        refusal = why;
-        refusals++;
+    void rejected(Refusal why) {
+        rejection = why;
+        rejections++;
     }
 
     /** Returns the back-off, which starts at {@code firstNanos} and doubles up to {@code lastNanos}. */
     long backoffNanos(long firstNanos, long lastNanos) {
-        return Math.min(lastNanos, firstNanos << Math.min(refusals - 1, Integer.SIZE / 2));
+        return Math.min(lastNanos, firstNanos << Math.min(rejections - 1, Integer.SIZE / 2));
     }
 
     boolean wasOutOfSequence() {
-        return refusal != null && refusal.code() == Refusal.Code.OUT_OF_SEQUENCE;
+        return rejection != null && rejection.code() == Refusal.Code.OUT_OF_SEQUENCE;
     }
 
     /** Describes the last rejection for an error message; empty if there was none. */
     String lastRejection() {
-        return refusal == null ? "" : " Last rejection: " + refusal.detail();
+        return rejection == null ? "" : " Last rejection: " + rejection.detail();
     }
 
     void setDeadlineTimer(EventLoop.Timer timer) {
@@ -176,7 +173,7 @@ public final class ProxiedAppend {
     }
 
     /** Marks the append as finished and cancels its timers. Returns false if it was already finished. */
-    boolean end() {
+    boolean finish() {
         if (isFinished) {
             return false;
         }

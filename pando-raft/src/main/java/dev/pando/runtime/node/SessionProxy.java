@@ -62,11 +62,7 @@ public final class SessionProxy implements Connection {
      */
     private record Opening(long ttlMs, CompletableFuture<Long> result, long deadlineNanos) {}
 
-    /**
-     * Creates a proxy.
-     *
-     * @param callbacks the event loop on which futures complete
-     */
+    /** @param callbacks the event loop on which futures complete */
     public SessionProxy(RaftNode node, EventLoop callbacks, LongSupplier random, long timeoutMs) {
         this.node = node;
         this.connection =
@@ -104,7 +100,7 @@ public final class SessionProxy implements Connection {
                             new NoLeaderException("No leader opened the session before the timeout. Try again.")));
             return;
         }
-        receive(new Packet.OpenSession(node.nextRequestId(), session, null, opening.ttlMs(), false));
+        sendToNode(new Packet.OpenSession(node.nextRequestId(), session, null, opening.ttlMs(), false));
         loop.schedule(RESEND_TIMEOUT_NANOS / 4, () -> sendOpening(session));
     }
 
@@ -122,19 +118,18 @@ public final class SessionProxy implements Connection {
             bytes += append.bytes();
             inFlight.computeIfAbsent(append.session(), session -> new ArrayList<>())
                     .add(append);
-            append.setDeadlineTimer(
-                    loop.schedule(timeoutNanos, () -> end(append, () -> append.fail(timedOut(append)))));
+            append.setDeadlineTimer(loop.schedule(timeoutNanos, () -> fail(append, timeoutFailure(append))));
             send(append);
         });
     }
 
-    private static OutcomeUnknownException timedOut(ProxiedAppend append) {
+    private static OutcomeUnknownException timeoutFailure(ProxiedAppend append) {
         return new OutcomeUnknownException(
                 "The request timed out. It may have taken effect or may still do so, at most once."
                         + append.lastRejection());
     }
 
-    private static RaftException isClosed(ProxiedAppend append) {
+    private static RaftException closedFailure(ProxiedAppend append) {
         return append.isSent()
                 ? new OutcomeUnknownException(
                         "The member was closed before the request completed. It may have taken effect or"
@@ -144,33 +139,37 @@ public final class SessionProxy implements Connection {
 
     private void send(ProxiedAppend append) {
         if (node.isStopped()) {
-            end(append, () -> append.fail(isClosed(append)));
+            fail(append, closedFailure(append));
             return;
         }
         Session session = node.sessions().get(connection.idOf(append.session()));
-        if (session != null && append.isForgottenBy(session)) {
+        if (session != null && append.isTooOldFor(session)) {
             long last = session.lastSequence();
-            end(
+            fail(
                     append,
-                    () -> append.fail(new OutcomeUnknownException(
+                    new OutcomeUnknownException(
                             "The request took effect exactly once, but it is too old for its result to be known:"
-                                    + " the session has reached sequence number " + last + ".")));
+                                    + " the session has reached sequence number " + last + "."));
             return;
         }
         retryAfter(append, RESEND_TIMEOUT_NANOS);
-        append.packets(MAX_PACKET_BYTES).forEach(this::receive);
+        append.packets(MAX_PACKET_BYTES).forEach(this::sendToNode);
     }
 
     private void retryAfter(ProxiedAppend append, long nanos) {
         append.setRetryTimer(loop.schedule(nanos, () -> send(append)));
     }
 
-    private void receive(Packet packet) {
+    private void sendToNode(Packet packet) {
         node.packetRouter().received(connection, RemotePrincipal.CLIENT, node.group(), connection.heard(packet));
     }
 
-    private void end(ProxiedAppend append, Runnable completion) {
-        if (!append.end()) {
+    private void fail(ProxiedAppend append, RaftException cause) {
+        finish(append, () -> append.fail(cause));
+    }
+
+    private void finish(ProxiedAppend append, Runnable completion) {
+        if (!append.finish()) {
             return;
         }
         bytes -= append.bytes();
@@ -188,65 +187,65 @@ public final class SessionProxy implements Connection {
     /** Receives a response from the node. Handling is deferred until the node finishes its current task. */
     @Override
     public boolean send(long group, Packet packet) {
-        loop.execute(() -> answered(packet));
+        loop.execute(() -> onResponse(packet));
         return true;
     }
 
-    private void answered(Packet packet) {
+    private void onResponse(Packet packet) {
         if (packet instanceof Packet.SessionOpened opened) {
             Opening opening = openings.remove(opened.session());
             if (opening != null) {
                 callbacks.execute(() -> opening.result().complete(opened.index()));
             }
         } else if (packet instanceof Packet.Appended run) {
-            of(run.session()).forEach(append -> append.appended(run));
-            endCompleted(run.session());
+            inFlightOf(run.session()).forEach(append -> append.appended(run));
+            finishCompleted(run.session());
         } else if (packet instanceof Packet.CommandResults results) {
-            of(results.session()).forEach(append -> append.applied(results));
-            endCompleted(results.session());
-        } else if (packet instanceof Packet.AppendRefused refused) {
-            of(refused.session()).forEach(append -> refused(append, refused));
+            inFlightOf(results.session()).forEach(append -> append.applied(results));
+            finishCompleted(results.session());
+        } else if (packet instanceof Packet.AppendRefused rejected) {
+            inFlightOf(rejected.session()).forEach(append -> rejected(append, rejected));
         } // a rejected request to open a session is retried by its timer
     }
 
-    private List<ProxiedAppend> of(long session) {
+    private List<ProxiedAppend> inFlightOf(long session) {
         return List.copyOf(inFlight.getOrDefault(session, List.of()));
     }
 
-    private void endCompleted(long session) {
-        for (ProxiedAppend append : of(session)) {
-            if (append.isAnswered()) {
-                end(append, append::succeed);
+    private void finishCompleted(long session) {
+        for (ProxiedAppend append : inFlightOf(session)) {
+            if (append.isComplete()) {
+                finish(append, append::succeed);
             } else if (append.wasOutOfSequence()) {
                 send(append); // the preceding appends may have completed
             }
         }
     }
 
-    private void refused(ProxiedAppend append, Packet.AppendRefused refused) {
-        Refusal refusal = refused.refusal();
-        boolean concernsAppend = refused.firstSequence() == 0 || append.has(refused.firstSequence());
-        switch (refusal.code()) {
+    private void rejected(ProxiedAppend append, Packet.AppendRefused rejected) {
+        Refusal reason = rejected.refusal();
+        boolean concernsAppend = rejected.firstSequence() == 0 || append.contains(rejected.firstSequence());
+        switch (reason.code()) {
             case NO_SESSION ->
-                end(
+                fail(
                         append,
-                        () -> append.fail(new OutcomeUnknownException(refusal.detail()
+                        new OutcomeUnknownException(reason.detail()
                                 + " Requests already sent in this session may have taken effect. Open a"
-                                + " new session.")));
+                                + " new session."));
             case INVALID -> {
                 if (concernsAppend) {
-                    end(append, () -> append.fail(new NotDoneException(refusal.detail())));
+                    fail(append, new NotDoneException(reason.detail()));
                 }
             }
             case HALTED ->
-                end(
+                fail(
                         append,
-                        () -> append.fail(new OutcomeUnknownException(
+                        new OutcomeUnknownException(
                                 "This member's state machines have halted. Send the same request to another member. "
-                                        + refusal.detail())));
+                                        + reason.detail()));
             default -> {
                 if (concernsAppend) {
-                    append.refused(refusal);
+                    append.rejected(reason);
                     retryAfter(append, append.backoffNanos(RETRY_NANOS, RESEND_TIMEOUT_NANOS));
                 }
             }

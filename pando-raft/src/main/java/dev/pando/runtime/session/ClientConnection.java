@@ -20,7 +20,7 @@ import java.util.function.ObjLongConsumer;
  */
 public final class ClientConnection implements Connection {
     private final Connection connection;
-    private final ObjLongConsumer<Connection> forgotten;
+    private final ObjLongConsumer<Connection> onEvicted;
     private final MessageDigest digest = sha256();
 
     /** Maps log ids to the client's numbers, for the most recently used sessions. */
@@ -29,18 +29,18 @@ public final class ClientConnection implements Connection {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Long, Long> eldest) {
-            boolean isOver = size() > SessionTable.MAX_CLIENT_SESSIONS;
-            if (isOver) {
-                forgotten.accept(ClientConnection.this, eldest.getKey());
+            boolean isOverLimit = size() > SessionTable.MAX_CLIENT_SESSIONS;
+            if (isOverLimit) {
+                onEvicted.accept(ClientConnection.this, eldest.getKey());
             }
-            return isOver;
+            return isOverLimit;
         }
     };
 
-    /** @param forgotten receives the log id of each session that is evicted from this connection's map */
-    public ClientConnection(Connection connection, ObjLongConsumer<Connection> forgotten) {
+    /** @param onEvicted receives the log id of each session that is evicted from this connection's map */
+    public ClientConnection(Connection connection, ObjLongConsumer<Connection> onEvicted) {
         this.connection = connection;
-        this.forgotten = forgotten;
+        this.onEvicted = onEvicted;
     }
 
     private static MessageDigest sha256() {
@@ -82,7 +82,7 @@ public final class ClientConnection implements Connection {
     }
 
     /** Translates a packet for the client to the client's numbers. */
-    private Packet told(Packet packet) {
+    private Packet toClient(Packet packet) {
         if (packet instanceof Packet.Appended run) {
             return new Packet.Appended(
                     numberOf(run.session()), run.firstSequence(), run.count(), run.firstIndex(), run.term());
@@ -104,12 +104,12 @@ public final class ClientConnection implements Connection {
 
     @Override
     public boolean send(long group, Packet packet) {
-        return connection.send(group, told(packet));
+        return connection.send(group, toClient(packet));
     }
 
     @Override
     public boolean gather(long group, Packet packet) {
-        return connection.gather(group, told(packet));
+        return connection.gather(group, toClient(packet));
     }
 
     @Override

@@ -22,7 +22,7 @@ public final class ResultCache {
     private static final int OVERHEAD_BYTES = 128;
 
     /** When the cache is full, one eviction frees 1/16 of its capacity. */
-    private static final int DROPPED_AT_ONCE = 16;
+    private static final int EVICTION_DIVISOR = 16;
 
     // The iteration order of this map never affects a result.
     private final LongMap<Window> sessions = new LongMap<>();
@@ -37,14 +37,14 @@ public final class ResultCache {
 
     /** The results of consecutive sequence numbers of one session, in a ring whose length is a power of two. */
     private static final class Window {
-        private static final int LEAST = 16;
-        private static final int SPARSE = 4;
+        private static final int MIN_CAPACITY = 16;
+        private static final int SHRINK_FACTOR = 4;
 
         /** Marks an evicted slot. A real outcome has at least one byte. */
-        private static final byte[] NOTHING = {};
+        private static final byte[] EVICTED = {};
 
-        private byte[][] encoded = new byte[LEAST][];
-        private long[] orders = new long[LEAST];
+        private byte[][] encoded = new byte[MIN_CAPACITY][];
+        private long[] orders = new long[MIN_CAPACITY];
         private final long session;
         private long first;
         private int count;
@@ -67,31 +67,31 @@ public final class ResultCache {
         }
 
         private void resize(int length) {
-            byte[][] before = encoded;
-            long[] ordersBefore = orders;
+            byte[][] oldEncoded = encoded;
+            long[] oldOrders = orders;
             encoded = new byte[length][];
             orders = new long[length];
             for (long sequence = first; sequence < first + count; sequence++) {
-                int place = (int) sequence & (before.length - 1);
-                put(sequence, before[place], ordersBefore[place]);
+                int slot = (int) sequence & (oldEncoded.length - 1);
+                put(sequence, oldEncoded[slot], oldOrders[slot]);
             }
         }
 
         /** Skips rewriting an identical reference, which is common and would still cost a GC write barrier. */
         private void put(long sequence, byte[] result, long order) {
-            int place = place(sequence);
-            if (encoded[place] != result) {
-                encoded[place] = result;
+            int slot = slot(sequence);
+            if (encoded[slot] != result) {
+                encoded[slot] = result;
             }
-            orders[place] = order;
+            orders[slot] = order;
         }
 
-        private int place(long sequence) {
+        private int slot(long sequence) {
             return (int) sequence & (encoded.length - 1);
         }
 
         private byte[] at(long sequence) {
-            return encoded[place(sequence)];
+            return encoded[slot(sequence)];
         }
 
         /** Replaces the oldest result of a full window with the next one. Returns the bytes freed. */
@@ -104,13 +104,13 @@ public final class ResultCache {
         }
 
         /** Evicts the oldest result. Returns the bytes freed. */
-        private long dropFirst() {
+        private long evictFirst() {
             long weight = weight(at(first));
-            encoded[place(first)] = NOTHING;
+            encoded[slot(first)] = EVICTED;
             bytes -= weight;
             first++;
             count--;
-            if (SPARSE * count < encoded.length && encoded.length > LEAST) {
+            if (SHRINK_FACTOR * count < encoded.length && encoded.length > MIN_CAPACITY) {
                 resize(encoded.length / 2);
             }
             return weight;
@@ -125,7 +125,7 @@ public final class ResultCache {
         }
 
         private long oldest() {
-            return orders[place(first)];
+            return orders[slot(first)];
         }
     }
 
@@ -144,34 +144,29 @@ public final class ResultCache {
         }
         bytes += weight(encoded);
         while (window.bytes > MAX_SESSION_BYTES) {
-            bytes -= window.dropFirst();
+            bytes -= window.evictFirst();
         }
         if (window.count == 0) {
             sessions.remove(session);
         }
         if (bytes > MAX_BYTES) {
-            dropOldest();
+            evictOldest();
         }
     }
 
     /** Evicts a batch of the oldest results, so that the sessions are not searched for each one. */
-    private void dropOldest() {
-        PriorityQueue<Window> byAge = byAge();
-        while (bytes > MAX_BYTES - MAX_BYTES / DROPPED_AT_ONCE) {
+    private void evictOldest() {
+        PriorityQueue<Window> byAge = new PriorityQueue<>(Comparator.comparingLong(Window::oldest));
+        byAge.addAll(sessions.values());
+        while (bytes > MAX_BYTES - MAX_BYTES / EVICTION_DIVISOR) {
             Window oldest = byAge.remove();
-            bytes -= oldest.dropFirst();
+            bytes -= oldest.evictFirst();
             if (oldest.count == 0) {
                 sessions.remove(oldest.session);
             } else {
                 byAge.add(oldest);
             }
         }
-    }
-
-    private PriorityQueue<Window> byAge() {
-        PriorityQueue<Window> byAge = new PriorityQueue<>(Comparator.comparingLong(Window::oldest));
-        byAge.addAll(sessions.values());
-        return byAge;
     }
 
     /** Evicts all results of a session. */
@@ -208,7 +203,7 @@ public final class ResultCache {
     }
 
     /** How many results are still referenced, including any that can no longer be looked up. */
-    int held() {
+    int retainedCount() {
         return sessions.values().stream()
                 .mapToInt(window -> (int) Arrays.stream(window.encoded)
                         .filter(result -> result != null && result.length > 0)
@@ -223,7 +218,7 @@ public final class ResultCache {
         sessions.values().forEach(window -> cursors.add(new Cursor(window)));
         for (Cursor next = cursors.poll(); next != null; next = cursors.poll()) {
             all.add(next.result());
-            if (next.advances()) {
+            if (next.advance()) {
                 cursors.add(next);
             }
         }
@@ -241,14 +236,14 @@ public final class ResultCache {
         }
 
         private long order() {
-            return window.orders[window.place(sequence)];
+            return window.orders[window.slot(sequence)];
         }
 
         private Result result() {
             return new Result(window.session, sequence, window.at(sequence));
         }
 
-        private boolean advances() {
+        private boolean advance() {
             sequence++;
             return window.has(sequence);
         }

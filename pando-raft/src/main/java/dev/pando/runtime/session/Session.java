@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one session at one position in the log (§6.3). Its sequence numbers appear in the log in order, without
- * gaps, each once.
+ * gaps, each once. Not thread-safe.
  */
 public final class Session {
     /** For how many of its latest sequence numbers a session remembers the log index. */
@@ -32,7 +32,7 @@ public final class Session {
     private long lastTimeMs;
 
     /** The log positions of the latest {@link #WINDOW} sequence numbers, in order. The last one grows in place. */
-    private final ArrayDeque<Stretch> stretches = new ArrayDeque<>();
+    private final ArrayDeque<MutableRun> recentRuns = new ArrayDeque<>();
 
     /**
      * Consecutive sequence numbers at consecutive log indexes.
@@ -48,7 +48,7 @@ public final class Session {
         }
 
         /** Returns the part of this run between two sequence numbers, inclusive. */
-        Run part(long from, long to) {
+        Run slice(long from, long to) {
             long first = Math.max(from, firstSequence);
             long last = Math.min(to, lastSequence());
             return new Run(first, (int) (last - first + 1), firstIndex + (first - firstSequence), term);
@@ -56,13 +56,13 @@ public final class Session {
     }
 
     /** A run that may still grow. */
-    private static final class Stretch {
+    private static final class MutableRun {
         private final long firstSequence;
         private final long firstIndex;
         private final long term;
         private int count;
 
-        private Stretch(Run run) {
+        private MutableRun(Run run) {
             this.firstSequence = run.firstSequence();
             this.firstIndex = run.firstIndex();
             this.term = run.term();
@@ -78,32 +78,16 @@ public final class Session {
         }
 
         /** Extends the run if the new entries directly follow it. Returns how many of them it took. */
-        private int grow(int more, long index, long termThere) {
-            boolean follows = term == termThere && firstIndex + count == index;
-            int taken = follows ? Math.max(0, Math.min(more, WINDOW - count)) : 0;
-            count += taken;
-            return taken;
+        private int grow(int more, long index, long entryTerm) {
+            boolean follows = term == entryTerm && firstIndex + count == index;
+            int added = follows ? Math.max(0, Math.min(more, WINDOW - count)) : 0;
+            count += added;
+            return added;
         }
     }
 
     Session(long id, @Nullable MemberId owner, long ttlMs, long index, long timeMs) {
-        this.id = id;
-        this.owner = owner;
-        this.ttlMs = ttlMs;
-        this.openedIndex = index;
-        this.lastIndex = index;
-        this.lastTimeMs = timeMs;
-    }
-
-    private Session(Session original) {
-        this.id = original.id;
-        this.owner = original.owner;
-        this.ttlMs = original.ttlMs;
-        this.openedIndex = original.openedIndex;
-        this.lastSequence = original.lastSequence;
-        this.lastIndex = original.lastIndex;
-        this.lastTimeMs = original.lastTimeMs;
-        original.stretches.forEach(stretch -> stretches.add(new Stretch(stretch.toRun())));
+        this(id, owner, ttlMs, index, 0, index, timeMs, List.of());
     }
 
     /** Restores a session from a snapshot. */
@@ -123,15 +107,15 @@ public final class Session {
         this.lastSequence = lastSequence;
         this.lastIndex = lastIndex;
         this.lastTimeMs = lastTimeMs;
-        runs.forEach(run -> stretches.add(new Stretch(run)));
+        runs.forEach(run -> recentRuns.add(new MutableRun(run)));
     }
 
     public List<Run> runs() {
-        return stretches.stream().map(Stretch::toRun).toList();
+        return recentRuns.stream().map(MutableRun::toRun).toList();
     }
 
     Session copy() {
-        return new Session(this);
+        return new Session(id, owner, ttlMs, openedIndex, lastSequence, lastIndex, lastTimeMs, runs());
     }
 
     public long id() {
@@ -191,25 +175,25 @@ public final class Session {
         }
         lastSequence = firstSequence + count - 1;
         renew(firstIndex + count - 1, timeMs);
-        Stretch last = stretches.peekLast();
-        int placed = last == null ? 0 : last.grow(count, firstIndex, term);
-        while (placed < count) {
-            int more = Math.min(WINDOW, count - placed);
-            stretches.addLast(new Stretch(new Run(firstSequence + placed, more, firstIndex + placed, term)));
-            placed += more;
+        MutableRun last = recentRuns.peekLast();
+        int recorded = last == null ? 0 : last.grow(count, firstIndex, term);
+        while (recorded < count) {
+            int more = Math.min(WINDOW, count - recorded);
+            recentRuns.addLast(new MutableRun(new Run(firstSequence + recorded, more, firstIndex + recorded, term)));
+            recorded += more;
         }
-        while (!stretches.isEmpty() && stretches.getFirst().lastSequence() <= lastSequence - WINDOW) {
-            stretches.removeFirst();
+        while (!recentRuns.isEmpty() && recentRuns.getFirst().lastSequence() <= lastSequence - WINDOW) {
+            recentRuns.removeFirst();
         }
     }
 
     /** Returns the remembered log positions of these sequence numbers, in order. */
     public Iterable<Run> find(long fromSequence, long toSequence) {
         ArrayDeque<Run> found = new ArrayDeque<>();
-        for (Stretch stretch : stretches) {
-            Run run = stretch.toRun();
+        for (MutableRun recent : recentRuns) {
+            Run run = recent.toRun();
             if (run.lastSequence() >= fromSequence && run.firstSequence() <= toSequence) {
-                found.add(run.part(fromSequence, toSequence));
+                found.add(run.slice(fromSequence, toSequence));
             }
         }
         return found;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * All sessions at one position in the log (§6.3). The table depends only on the entries up to there, so every member
  * has the same one. It holds the {@link #MAX_CLIENT_SESSIONS} most recently used client sessions, and one session per
  * member of the configuration. A client session expires when it has had no entry for its time to live, in replicated
- * time. An entry first renews its own session, and then its time expires the others.
+ * time. An entry first renews its own session, and then its time expires the others. Not thread-safe.
  *
  * <p>A leader appends a session's entry only if the table at the end of its log says that the entry's sequence number
  * is next. Every log is a prefix that some leader extended by this rule, so sequence numbers are consecutive in every
@@ -39,7 +39,7 @@ public final class SessionTable {
     private int clientSessions;
 
     /** A lower bound on the next expiry, in replicated time. Before it, no search is needed. */
-    private long nothingExpiresBeforeMs = Long.MAX_VALUE;
+    private long earliestExpiryMs = Long.MAX_VALUE;
 
     /**
      * Builds the entry that opens a session.
@@ -65,19 +65,19 @@ public final class SessionTable {
     /** Restores a table from a snapshot. */
     public static SessionTable of(List<Session> sessions) {
         SessionTable table = new SessionTable();
-        table.become(sessions);
+        table.replaceAll(sessions);
         return table;
     }
 
     /** Replaces this table's contents with a copy of the other's. */
     public void become(SessionTable other) {
-        become(other.copy().sorted());
+        replaceAll(other.copy().sorted());
     }
 
-    private void become(List<Session> others) {
+    private void replaceAll(List<Session> others) {
         sessions.clear();
         clientSessions = 0;
-        nothingExpiresBeforeMs = Long.MAX_VALUE;
+        earliestExpiryMs = Long.MAX_VALUE;
         for (Session session : others) {
             put(session);
         }
@@ -101,7 +101,7 @@ public final class SessionTable {
     private void put(Session session) {
         sessions.put(session.id(), session);
         clientSessions += session.owner() == null ? 1 : 0;
-        nothingExpiresBeforeMs = Math.min(nothingExpiresBeforeMs, session.expiresMs());
+        earliestExpiryMs = Math.min(earliestExpiryMs, session.expiresMs());
     }
 
     public @Nullable Session get(long id) {
@@ -119,14 +119,14 @@ public final class SessionTable {
         switch (entry.kind()) {
             case NOOP -> {
                 if (entry.session() != 0) {
-                    used(entry).renew(entry.index(), timeMs);
+                    sessionOf(entry).renew(entry.index(), timeMs);
                 }
             }
             case CONFIG -> retainOwners(Configuration.decode(entry.payload()));
             case SESSION -> open(entry.session(), entry.payload(), entry.index(), timeMs);
             case DATA -> {
                 if (entry.session() != 0) {
-                    used(entry).append(entry.sequence(), run.size(), entry.index(), entry.term(), timeMs);
+                    sessionOf(entry).append(entry.sequence(), run.size(), entry.index(), entry.term(), timeMs);
                 }
             }
         }
@@ -134,7 +134,7 @@ public final class SessionTable {
     }
 
     /** Returns an entry's session, which must exist: the leader checked it against all earlier expiries. */
-    private Session used(LogEntry entry) {
+    private Session sessionOf(LogEntry entry) {
         Session session = sessions.get(entry.session());
         if (session == null) {
             throw new IllegalStateException(
@@ -169,16 +169,16 @@ public final class SessionTable {
 
     /** Removes the client sessions that have expired by this replicated time. */
     public void expire(long timeMs) {
-        if (timeMs < nothingExpiresBeforeMs) {
+        if (timeMs < earliestExpiryMs) {
             return;
         }
-        nothingExpiresBeforeMs = Long.MAX_VALUE;
+        earliestExpiryMs = Long.MAX_VALUE;
         sessions.removeIf(session -> {
             boolean isExpired = session.expiresMs() <= timeMs;
             if (isExpired) {
                 clientSessions--;
             } else {
-                nothingExpiresBeforeMs = Math.min(nothingExpiresBeforeMs, session.expiresMs());
+                earliestExpiryMs = Math.min(earliestExpiryMs, session.expiresMs());
             }
             return isExpired;
         });

@@ -17,7 +17,7 @@ class AppendBatcherTest {
     /** How many at which microsecond. */
     private final List<String> taken = new ArrayList<>();
 
-    private final AppendBatcher gathering =
+    private final AppendBatcher batcher =
             new AppendBatcher(loop, appends -> taken.add(appends.size() + " at " + loop.nanoTime() / US));
 
     private static PendingPayload pending() {
@@ -27,10 +27,10 @@ class AppendBatcherTest {
     /** So many are answered now; some come back, each so many microseconds later. */
     private void round(int answered, int... backAfterUs) {
         long now = loop.nanoTime();
-        gathering.answered(answered);
+        batcher.completing(answered);
         for (int us : backAfterUs) {
             loop.runUntil(now + us * US);
-            assertThat(gathering.add(pending())).isTrue();
+            assertThat(batcher.add(pending())).isTrue();
             loop.runUntil(now + us * US);
         }
     }
@@ -45,9 +45,9 @@ class AppendBatcherTest {
     @Test
     void who_comes_while_others_are_under_way_goes_when_these_are_answered() {
         round(0, 5, 10, 20, 90);
-        gathering.answered(1); // and is back with those who waited
+        batcher.completing(1); // and is back with those who waited
         loop.runUntil(100 * US);
-        gathering.add(pending());
+        batcher.add(pending());
         loop.runUntil(100 * US);
         assertThat(taken).containsExactly("1 at 5", "4 at 100");
     }
@@ -63,7 +63,7 @@ class AppendBatcherTest {
     void answers_that_follow_one_another_keep_nobody_waiting() {
         round(0, 5, 10);
         for (int us = 400; us <= 4_000; us += 400) {
-            gathering.answered(1);
+            batcher.completing(1);
             loop.runUntil(us * US);
         }
         assertThat(taken).containsExactly("1 at 5", "1 at 510");
@@ -141,7 +141,7 @@ class AppendBatcherTest {
     @Test
     void what_has_come_is_taken_where_it_may_not_wait() {
         round(4, 10, 20);
-        gathering.handOverAll();
+        batcher.flush();
         loop.runUntil(10_000 * US);
         assertThat(taken).containsExactly("2 at 20");
     }
@@ -149,8 +149,8 @@ class AppendBatcherTest {
     @Test
     void nothing_is_taken_any_more_once_it_is_closed() {
         round(4, 10, 20);
-        assertThat(gathering.close()).hasSize(2);
-        assertThat(gathering.add(pending())).isFalse();
+        assertThat(batcher.close()).hasSize(2);
+        assertThat(batcher.add(pending())).isFalse();
         loop.runUntil(10_000 * US);
         assertThat(taken).isEmpty();
     }

@@ -70,21 +70,21 @@ final class ResultCacheTest {
         for (long sequence = 1; sequence <= 2_000; sequence++) {
             results.add(7, sequence, bytes(1));
         }
-        assertThat(results.held()).isEqualTo(Session.WINDOW);
+        assertThat(results.retainedCount()).isEqualTo(Session.WINDOW);
 
         byte[] large = new byte[400 << 10];
         for (long sequence = 2_001; sequence <= 2_010; sequence++) {
             results.add(7, sequence, large);
         }
-        assertThat(results.held()).isEqualTo(2);
+        assertThat(results.retainedCount()).isEqualTo(2);
 
         results.add(8, 1, new byte[(int) ResultCache.MAX_SESSION_BYTES]);
-        assertThat(results.held()).isEqualTo(2);
+        assertThat(results.retainedCount()).isEqualTo(2);
         for (long session = 100; session < 400; session++) {
             results.add(session, 1, large);
         }
-        assertThat(results.held() * (400L << 10)).isLessThanOrEqualTo(ResultCache.MAX_BYTES);
-        assertThat(results.all()).hasSize(results.held());
+        assertThat(results.retainedCount() * (400L << 10)).isLessThanOrEqualTo(ResultCache.MAX_BYTES);
+        assertThat(results.all()).hasSize(results.retainedCount());
     }
 
     @Test
