@@ -14,8 +14,8 @@ final class SessionMutants {
                     "s24-repeat-is-appended-again",
                     "What a session sends again gets new numbers and goes into the log once more.",
                     RAFT.edit(
-                            "runtime/append/AppendRouter",
-                            "(int) Math.min(next - append.firstSequence(), append.payloads().size());",
+                            "runtime/append/AppendAdmission",
+                            "(int) Math.min(next - append.firstSequence(), payloads.size());",
                             "0;")),
             Mutant.of(
                     "s24-run-counts-as-one-entry",
@@ -32,14 +32,14 @@ final class SessionMutants {
                     "s24-new-leader-takes-appends-too-early",
                     "A new leader takes appends before it has applied what earlier leaders appended.",
                     RAFT.edit(
-                            "runtime/append/AppendRouter",
-                            "if (admission != null || !node.leads() || !node.hasAppliedOwnTerm()) {",
-                            "if (admission != null || !node.leads()) {")),
+                            "runtime/append/AppendAdmission",
+                            "if (latestSessions != null || !node.leads() || !node.hasAppliedOwnTerm()) {",
+                            "if (latestSessions != null || !node.leads()) {")),
             Mutant.of(
                     "s24-table-outlives-its-leadership",
                     "A leader that comes back goes on with the sessions of its earlier leadership.",
-                    RAFT.edit("runtime/append/AppendRouter", """
-                            admission = null;
+                    RAFT.edit("runtime/append/AppendAdmission", """
+                            latestSessions = null;
                             waiting.clear();
                             """, "waiting.clear();")),
             Mutant.of(
@@ -48,18 +48,15 @@ final class SessionMutants {
                     RAFT.edit("client/append/ClientAppender", """
                             progressNanos = loop.nanoTime();
                             isProbing = !window.isEmpty();
-                            startAgain();
+                            retryAll();
                             """, """
                             progressNanos = loop.nanoTime();
-                            for (long sequence = window.end() - 1; sequence >= window.first(); sequence--) {
-                                ClientAppend again = window.take(sequence);
-                                if (again != null) {
-                                    waiting.addFirst(again);
-                                }
+                            List<ClientAppend> again = window.reset();
+                            for (int i = again.size() - 1; i >= 0; i--) {
+                                waiting.addFirst(again.get(i));
                             }
-                            window = new InflightWindow();
-                            drawSession();
-                            startAgain();
+                            newSession();
+                            retryAll();
                             """),
                     RAFT.edit(
                             "client/append/ClientAppend",
@@ -69,7 +66,7 @@ final class SessionMutants {
                     "s24-late-opening-brings-a-session-back",
                     "An append of a session that is gone goes into one that a late request has opened under its id.",
                     RAFT.edit(
-                            "runtime/append/AppendRouter",
+                            "runtime/append/AppendAdmission",
                             "return known != null && known.openedIndex() == append.opened() ? known : null;",
                             "return known;")),
             Mutant.of(
@@ -81,11 +78,10 @@ final class SessionMutants {
                             """, """
                             void leaderChanged() {
                                 ticksUntilRetry = 0;
-                                while (!inFlight.isEmpty()) {
-                                    unsent.addFirst(inFlight.removeLast());
+                                List<PendingAppend<?>> again = window.reset();
+                                for (int i = again.size() - 1; i >= 0; i--) {
+                                    unsent.addFirst(again.get(i));
                                 }
-                                inFlightBytes = 0;
-                                nextSequence = 1;
                                 open = false;
                                 session = 0;
                             """),

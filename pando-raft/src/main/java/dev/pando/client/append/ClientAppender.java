@@ -4,14 +4,14 @@ import dev.pando.Appended;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.client.connection.FailoverConnection;
 import dev.pando.internal.EventLoop;
+import dev.pando.client.connection.FailoverConnection;
+import dev.pando.internal.InflightWindow;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClientAppender {
     private static final int MAX_PACKET_BYTES = 256 << 10;
 
+    /** Equals the number of a session's latest sequence numbers whose log positions every member remembers. */
+    private static final int MAX_IN_FLIGHT = 1024;
+
     /** The limit on packets in flight. Further payloads wait and so form batches without a timer. */
     private static final int MAX_PACKETS_IN_FLIGHT = 16;
 
@@ -45,21 +48,25 @@ public final class ClientAppender {
     /** The overhead that members count for each cached result. */
     private static final int RESULT_OVERHEAD_BYTES = 128;
 
-    private static final String LOST =
+    private static final String RESULT_LOST =
             "The command took effect once, but its result is no longer cached or is too large to send to a client.";
 
     private final EventLoop loop;
     private final FailoverConnection link;
     private final RandomGenerator random;
     private final LongSupplier requestIds;
-    private final AppendCompleter outcomes;
+    private final AppendCompleter completer;
     private final Backoff backoff;
     private final long ttlMs;
 
     /** Appends that have no sequence number yet, in call order. */
     private final ArrayDeque<ClientAppend> waiting = new ArrayDeque<>();
 
-    private InflightWindow window = new InflightWindow();
+    private final InflightWindow<ClientAppend> window = new InflightWindow<>(MAX_PACKET_BYTES, this::hasCapacity);
+
+    /** For each packet that is sent and not fully acknowledged, the sequence number after its last append. */
+    private final ArrayDeque<Long> packetEnds = new ArrayDeque<>();
+
     private long session;
 
     /** Whether the cluster has confirmed the session. Stays true until the session is found to be gone. */
@@ -89,7 +96,7 @@ public final class ClientAppender {
     private long resultBytes;
 
     /** Why the last member used does not apply commands; empty if no halt is known. */
-    private volatile String halted = "";
+    private volatile String haltReason = "";
 
     private final SessionKeepAlive keepAlive;
 
@@ -102,19 +109,19 @@ public final class ClientAppender {
             FailoverConnection link,
             RandomGenerator random,
             LongSupplier requestIds,
-            AppendCompleter outcomes,
+            AppendCompleter completer,
             long ttlMs) {
         this.loop = loop;
         this.link = link;
         this.random = random;
         this.requestIds = requestIds;
-        this.outcomes = outcomes;
+        this.completer = completer;
         this.backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(100), random);
         this.ttlMs = ttlMs;
         this.keepAlive = new SessionKeepAlive(loop, ttlMs, new SessionKeepAlive.Session() {
             @Override
-            public void renew(boolean isRepeated) {
-                renewSession(isRepeated);
+            public void renew(boolean isRetry) {
+                renewSession(isRetry);
             }
 
             @Override
@@ -122,10 +129,10 @@ public final class ClientAppender {
                 forgetIdleSession();
             }
         });
-        drawSession();
+        newSession();
     }
 
-    boolean isIdle() {
+    private boolean isIdle() {
         return waiting.isEmpty() && window.isEmpty();
     }
 
@@ -154,7 +161,7 @@ public final class ClientAppender {
         }
         progressNanos = loop.nanoTime();
         isProbing = !window.isEmpty();
-        startAgain();
+        retryAll();
     }
 
     public void linkDown() {
@@ -172,10 +179,18 @@ public final class ClientAppender {
             }
             return;
         }
-        while (maySendPacket()) {
-            if (!sendPacket()) {
+        while (backoffTimer == null && packetEnds.size() < (isProbing ? 1 : MAX_PACKETS_IN_FLIGHT)) {
+            Packet.Append packet = window.nextPacket(session, openedIndex, waiting);
+            if (packet == null) {
+                return;
+            }
+            if (!link.send(packet)) {
                 backOffFor(QUEUE_FULL_RETRY_NANOS);
                 return;
+            }
+            packetEnds.add(window.sent(packet));
+            if (responseTimer == null) {
+                startResponseTimer();
             }
         }
     }
@@ -184,7 +199,7 @@ public final class ClientAppender {
         if (opened.session() == session && !isOpen) {
             isOpen = true;
             openedIndex = opened.index();
-            keepAlive.begin();
+            keepAlive.start();
             madeProgress();
             proceed();
         }
@@ -210,13 +225,13 @@ public final class ClientAppender {
         }
         keepAlive.recordActivity();
         long from = Math.max(run.firstSequence(), window.first());
-        long to = Math.min(run.firstSequence() + run.count(), window.end());
+        long to = Math.min(run.firstSequence() + run.count(), window.first() + window.size());
         boolean hasProgress = false;
         for (long sequence = from; sequence < to; sequence++) {
             ClientAppend append = window.get(sequence);
             if (append != null && append.machine() == 0) {
-                window.take(sequence);
-                outcomes.succeed(append, new Appended(run.firstIndex() + sequence - run.firstSequence(), run.term()));
+                window.remove(sequence);
+                completer.succeed(append, new Appended(run.firstIndex() + sequence - run.firstSequence(), run.term()));
                 hasProgress = true;
             }
         }
@@ -237,29 +252,29 @@ public final class ClientAppender {
             sequence++;
         }
         if (hasProgress) {
-            halted = "";
+            haltReason = "";
             onAcknowledged();
         }
     }
 
     private boolean completeCommand(long sequence, byte[] outcome) {
-        if (sequence < window.first()
-                || sequence >= window.end()
-                || !(window.get(sequence) instanceof ClientCommand command)) {
+        if (!(window.get(sequence) instanceof ClientCommand command)) {
             return false;
         }
-        window.take(sequence);
+        window.remove(sequence);
         resultBytes = Math.max(outcome.length, resultBytes - resultBytes / 64);
         if (outcome.length == 0) {
-            outcomes.fail(command, new OutcomeUnknownException(LOST));
+            completer.fail(command, new OutcomeUnknownException(RESULT_LOST));
         } else {
-            outcomes.succeed(command, outcome);
+            completer.succeed(command, outcome);
         }
         return true;
     }
 
     private void onAcknowledged() {
-        window.advance();
+        while (!packetEnds.isEmpty() && packetEnds.getFirst() <= window.first()) {
+            packetEnds.removeFirst();
+        }
         madeProgress();
         proceed();
     }
@@ -286,12 +301,12 @@ public final class ClientAppender {
 
     /** Returns why pending commands are stalled, for error messages; empty if unknown. Thread-safe. */
     public String whyHalted() {
-        return halted;
+        return haltReason;
     }
 
     /** Fails over because this member's state machines have halted. Backs off first, since all may have halted. */
     private void failOverAfterHalt(String why) {
-        halted = " " + why;
+        haltReason = " " + why;
         if (backoffTimer == null) {
             stopResponseTimer();
             backoffTimer = loop.schedule(HALTED_BACKOFF_NANOS, () -> {
@@ -308,7 +323,7 @@ public final class ClientAppender {
     /** Fails all pending appends. */
     public void close(String why) {
         stopTimers();
-        keepAlive.end();
+        keepAlive.stop();
         failSent(append -> new OutcomeUnknownException(why + " The request was sent and may still be committed."));
         failWaiting(append -> new NotDoneException(why + " The request was not sent."));
     }
@@ -320,8 +335,8 @@ public final class ClientAppender {
     }
 
     /** Sends a renewal even if appends are in flight, because their acknowledgements may refer to old entries. */
-    private void renewSession(boolean isRepeated) {
-        if (isRepeated && window.isEmpty() && link.isUp() && isStalled()) {
+    private void renewSession(boolean isRetry) {
+        if (isRetry && window.isEmpty() && link.isUp() && isStalled()) {
             link.failOver("The member did not renew this client's session.");
         }
         link.need();
@@ -331,86 +346,20 @@ public final class ClientAppender {
     /** Replaces an idle session. No append is in doubt, so no caller is notified; later appends use the new one. */
     private void forgetIdleSession() {
         if (isOpen && window.isEmpty()) {
-            window = new InflightWindow();
-            drawSession();
+            window.reset();
+            newSession();
             proceed();
         }
-    }
-
-    private boolean maySendPacket() {
-        boolean hasAny = window.cursor() < window.end() || (!waiting.isEmpty() && hasCapacity());
-        int limit = isProbing ? 1 : MAX_PACKETS_IN_FLIGHT;
-        return hasAny && backoffTimer == null && window.packetsInFlight() < limit;
     }
 
     /** Returns whether the next queued append may get a sequence number. */
     private boolean hasCapacity() {
         ClientAppend next = waiting.peek();
-        boolean areResultsHeld = next == null
+        boolean doResultsFit = next == null
                 || next.machine() == 0
                 || window.isEmpty()
-                || (window.end() - window.first()) * (resultBytes + RESULT_OVERHEAD_BYTES) < MAX_RESULT_BYTES_IN_FLIGHT;
-        return !window.isFull() && areResultsHeld;
-    }
-
-    /** Sends the next packet. Returns false if the connection cannot accept it now. */
-    private boolean sendPacket() {
-        List<byte[]> payloads = new ArrayList<>();
-        long first = skipCommitted(window.cursor());
-        long next = first;
-        int bytes = 0;
-        int machine = 0;
-        for (ClientAppend append = at(next); append != null; append = at(next)) {
-            int size = append.payload().length;
-            if (!payloads.isEmpty() && (bytes + size > MAX_PACKET_BYTES || append.machine() != machine)) {
-                break;
-            }
-            machine = append.machine();
-            payloads.add(append.payload());
-            bytes += size;
-            next++;
-        }
-        if (payloads.isEmpty()) {
-            window.skipTo(next);
-            return true;
-        }
-        if (!link.send(new Packet.Append(session, openedIndex, first, false, machine, payloads))) {
-            return false;
-        }
-        window.sentUpTo(next);
-        if (responseTimer == null) {
-            startResponseTimer();
-        }
-        return true;
-    }
-
-    private long skipCommitted(long from) {
-        long sequence = from;
-        while (sequence < window.end() && window.get(sequence) == null) {
-            sequence++;
-        }
-        return sequence;
-    }
-
-    /**
-     * Returns the append with this sequence number, assigning the number to a queued append if it is unused. Returns
-     * null if there is nothing to send under it.
-     */
-    private @Nullable ClientAppend at(long sequence) {
-        if (sequence < window.end()) {
-            return window.get(sequence);
-        }
-        while (hasCapacity()) {
-            ClientAppend next = waiting.poll();
-            if (next == null) {
-                return null;
-            }
-            if (next.send()) {
-                window.add(next);
-                return next;
-            }
-        }
-        return null;
+                || window.size() * (resultBytes + RESULT_OVERHEAD_BYTES) < MAX_RESULT_BYTES_IN_FLIGHT;
+        return window.size() < MAX_IN_FLIGHT && doResultsFit;
     }
 
     private void madeProgress() {
@@ -438,7 +387,7 @@ public final class ClientAppender {
         }
         stopResponseTimer();
         isProbing = true;
-        window.rewind();
+        rewind();
         backOffFor(backoff.nextDelayNanos());
     }
 
@@ -446,10 +395,15 @@ public final class ClientAppender {
         return loop.nanoTime() - progressNanos >= FAILOVER_AFTER_NANOS;
     }
 
-    private void startAgain() {
+    private void retryAll() {
         stopTimers();
-        window.rewind();
+        rewind();
         proceed();
+    }
+
+    private void rewind() {
+        window.rewind();
+        packetEnds.clear();
     }
 
     private void backOffFor(long nanos) {
@@ -476,7 +430,7 @@ public final class ClientAppender {
         } else {
             responseTimeoutNanos = Math.min(MAX_RESPONSE_TIMEOUT_NANOS, 2 * responseTimeoutNanos);
             isProbing = true;
-            startAgain();
+            retryAll();
         }
     }
 
@@ -499,38 +453,35 @@ public final class ClientAppender {
     private void abandonSession(String why) {
         stopTimers();
         FailoverConnection.Peer peer = link.peer();
-        int bound = peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes();
-        failSent(append -> append.payload().length > bound
-                ? ClientAppend.tooLarge(append.payload().length, bound)
+        int maxEntryBytes = peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes();
+        failSent(append -> append.payload().length > maxEntryBytes
+                ? ClientAppend.tooLarge(append.payload().length, maxEntryBytes)
                 : new OutcomeUnknownException(why + " The request was sent and may have been committed earlier."));
-        drawSession();
+        newSession();
         proceed();
     }
 
     private void failSent(Function<ClientAppend, RaftException> why) {
-        for (long sequence = window.first(); sequence < window.end(); sequence++) {
-            ClientAppend append = window.take(sequence);
-            if (append != null) {
-                outcomes.fail(append, why.apply(append));
-            }
+        packetEnds.clear();
+        for (ClientAppend append : window.reset()) {
+            completer.fail(append, why.apply(append));
         }
-        window = new InflightWindow();
     }
 
     private void failWaiting(Function<ClientAppend, RaftException> why) {
         for (ClientAppend append = waiting.poll(); append != null; append = waiting.poll()) {
             if (append.withdraw()) {
-                outcomes.fail(append, why.apply(append));
+                completer.fail(append, why.apply(append));
             }
         }
     }
 
-    private void drawSession() {
+    private void newSession() {
         do {
             session = random.nextLong();
         } while (session == 0);
         isOpen = false;
         openRequest = 0;
-        keepAlive.end();
+        keepAlive.stop();
     }
 }

@@ -9,12 +9,18 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.InflightWindow;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,35 +30,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberSession {
     private static final int MAX_PACKET_BYTES = 512 << 10;
-
-    /** Bounds the initial capacity of a packet's payload list. Only packets of small entries exceed it. */
-    private static final int USUAL_PACKET = 2048;
-
     private static final int MAX_IN_FLIGHT = 16_384;
     private static final long MAX_IN_FLIGHT_BYTES = 32 << 20;
     private static final int MAX_BACKOFF_TICKS = 16;
 
-    private final AppendBatcher gathering;
-    private final Route route;
+    private final AppendBatcher batcher;
+    private final Executor callbacks;
+    private final LongSupplier random;
     private final int retryTicks;
+    private final LongConsumer opener;
+    private final Consumer<Packet.Append> sender;
+    private final Consumer<List<CommittedCommands>> resultWaiters;
 
     /** Appends without a sequence number. */
     private final ArrayDeque<PendingAppend<?>> unsent = new ArrayDeque<>();
 
-    /** Appends that are numbered, up to {@link #nextSequence}, but not yet applied. */
-    private final ArrayDeque<PendingAppend<?>> inFlight = new ArrayDeque<>();
+    /** Appends that are numbered but not yet applied. They are applied in order, so the window has no gaps. */
+    private final InflightWindow<PendingAppend<?>> window = new InflightWindow<>(MAX_PACKET_BYTES, this::hasCapacity);
 
-    /** The suffix of {@link #inFlight} that must still be sent or retried. */
-    private final ArrayDeque<PendingAppend<?>> toSend = new ArrayDeque<>();
-
-    private long inFlightBytes;
     private long session;
     private boolean open;
 
     /** The index of the entry that opened the session. Valid only while it is open. */
     private long openedIndex;
-
-    private long nextSequence = 1;
 
     /** Ticks left before the next retry. */
     private int ticksUntilRetry;
@@ -63,31 +63,32 @@ public final class MemberSession {
     private int ticksWithoutProgress;
 
     /** Why new appends are rejected; null while they are accepted. */
-    private @Nullable String refusal;
+    private @Nullable String rejectionMessage;
 
-    private @Nullable RaftException closed;
+    private @Nullable RaftException closeCause;
 
-    /** What the session needs from its node. */
-    public interface Route {
-        /** Sends the append to the leader. On rejection, {@link #refused} is called, possibly before this returns. */
-        void append(Packet.Append append);
-
-        void open(long session);
-
-        /** 64 random bits, not 0. */
-        long random();
-
-        /** Runs completions in this order, off the node's loop. */
-        void complete(List<Runnable> completions);
-
-        /** Registers committed commands that await their results, in log order. */
-        void claim(List<CommittedCommands> committed);
-    }
-
-    public MemberSession(EventLoop node, Route route, int retryTicks) {
-        this.gathering = new AppendBatcher(node, this::add);
-        this.route = route;
+    /**
+     * @param callbacks completes the callers' futures, off the node's loop
+     * @param random supplies 64 random bits, not 0
+     * @param opener asks the leader to open a session
+     * @param sender sends an append to the leader; may call {@link #rejected} before it returns
+     * @param resultWaiters receives committed commands that await their results, in log order
+     */
+    public MemberSession(
+            EventLoop loop,
+            Executor callbacks,
+            LongSupplier random,
+            int retryTicks,
+            LongConsumer opener,
+            Consumer<Packet.Append> sender,
+            Consumer<List<CommittedCommands>> resultWaiters) {
+        this.batcher = new AppendBatcher(loop, this::add);
+        this.callbacks = callbacks;
+        this.random = random;
         this.retryTicks = retryTicks;
+        this.opener = opener;
+        this.sender = sender;
+        this.resultWaiters = resultWaiters;
     }
 
     /** Returns the session id, or 0 before the first append. */
@@ -95,37 +96,42 @@ public final class MemberSession {
         return session;
     }
 
+    /** The batcher through which callers submit appends. */
+    public AppendBatcher gathering() {
+        return batcher;
+    }
+
     public boolean isIdle() {
-        return unsent.isEmpty() && inFlight.isEmpty();
+        return unsent.isEmpty() && window.isEmpty();
     }
 
     /** How many appends have not completed. */
     public int size() {
-        return unsent.size() + inFlight.size();
+        return unsent.size() + window.size();
     }
 
     void add(List<PendingAppend<?>> appends) {
-        if (closed != null) {
-            route.complete(failures(appends, closed));
+        if (closeCause != null) {
+            complete(failures(appends, closeCause));
             return;
         }
-        if (refusal != null) {
-            route.complete(failures(appends, new ClosedException(refusal)));
+        if (rejectionMessage != null) {
+            complete(failures(appends, new ClosedException(rejectionMessage)));
             return;
         }
         unsent.addAll(appends);
-        pump();
+        sendPending();
     }
 
     /** Rejects new appends. Earlier ones still complete. */
     public void refuseMore(String why) {
-        gathering.handOverAll();
-        refusal = why;
+        batcher.flush();
+        rejectionMessage = why;
     }
 
     /** Accepts appends again. */
     public void takeMore() {
-        refusal = null;
+        rejectionMessage = null;
     }
 
     /** Completes this session's appends among the applied entries. */
@@ -134,24 +140,18 @@ public final class MemberSession {
             return;
         }
         List<Runnable> completions = new ArrayList<>();
-        List<CommittedCommands> claims = new ArrayList<>();
-        int before = inFlight.size();
+        List<CommittedCommands> commands = new ArrayList<>();
+        int before = window.size();
         for (EntryRun run : Entries.runsOf(entries)) {
             if (run.first().session() == session) {
-                applied(run, completions, claims);
+                applied(run, completions, commands);
             }
         }
-        gathering.answered(before - inFlight.size());
-        if (!completions.isEmpty()) {
-            route.complete(completions);
-        }
-        if (!claims.isEmpty()) {
-            route.claim(claims);
-        }
-        pump();
+        batcher.completing(before - window.size());
+        settle(completions, commands);
     }
 
-    private void applied(EntryRun run, List<Runnable> completions, List<CommittedCommands> claims) {
+    private void applied(EntryRun run, List<Runnable> completions, List<CommittedCommands> commands) {
         ticksWithoutProgress = 0;
         backoffTicks = 1;
         LogEntry first = run.first();
@@ -159,15 +159,18 @@ public final class MemberSession {
             opened(first.index());
             return;
         }
-        long sequence = firstInFlight();
-        long known = sequence - first.sequence();
-        if (known < 0 || known >= run.size() || inFlight.isEmpty()) {
+        long sequence = window.first();
+        long alreadyApplied = sequence - first.sequence();
+        if (alreadyApplied < 0 || alreadyApplied >= run.size() || window.isEmpty()) {
             return;
         }
-        long index = first.index() + known;
-        PendingAppend<?>[] appends = land(Math.min(run.size() - (int) known, inFlight.size()));
+        long index = first.index() + alreadyApplied;
+        PendingAppend<?>[] appends = new PendingAppend<?>[Math.min(run.size() - (int) alreadyApplied, window.size())];
+        for (int i = 0; i < appends.length; i++) {
+            appends[i] = removeFirst();
+        }
         if (appends[0] instanceof PendingCommand) {
-            claims.add(new CommittedCommands(session, sequence, index, appends));
+            commands.add(new CommittedCommands(session, sequence, index, appends));
             return;
         }
         long term = first.term();
@@ -178,27 +181,25 @@ public final class MemberSession {
         });
     }
 
-    private long firstInFlight() {
-        return nextSequence - inFlight.size();
+    /** Completes committed appends, passes on committed commands, and refills the window. */
+    private void settle(List<Runnable> completions, List<CommittedCommands> commands) {
+        complete(completions);
+        if (!commands.isEmpty()) {
+            resultWaiters.accept(commands);
+        }
+        sendPending();
     }
 
-    /** Removes and returns the first {@code count} appends in flight. */
-    private PendingAppend<?>[] land(int count) {
-        PendingAppend<?>[] landed = new PendingAppend<?>[count];
-        for (int i = 0; i < count; i++) {
-            landed[i] = inFlight.remove();
-            inFlightBytes -= landed[i].payload().length;
-            landed[i].releasePayload();
+    private void complete(List<Runnable> completions) {
+        if (!completions.isEmpty()) {
+            callbacks.execute(() -> completions.forEach(Runnable::run));
         }
-        while (toSend.size() > inFlight.size()) {
-            toSend.remove();
-        }
-        return landed;
     }
 
-    /** The batcher through which callers submit appends. */
-    public AppendBatcher gathering() {
-        return gathering;
+    private PendingAppend<?> removeFirst() {
+        PendingAppend<?> append = window.remove(window.first());
+        append.releasePayload();
+        return append;
     }
 
     /** Records only the first opening. If the id is opened again, the session was lost, which the leader reports. */
@@ -220,21 +221,17 @@ public final class MemberSession {
         }
         opened(own.openedIndex());
         List<Runnable> completions = new ArrayList<>();
-        List<CommittedCommands> claims = new ArrayList<>();
-        while (!inFlight.isEmpty() && firstInFlight() <= own.lastSequence()) {
-            long sequence = firstInFlight();
-            PendingAppend<?> first = land(1)[0];
+        List<CommittedCommands> commands = new ArrayList<>();
+        while (!window.isEmpty() && window.first() <= own.lastSequence()) {
+            long sequence = window.first();
+            PendingAppend<?> first = removeFirst();
             if (first instanceof PendingPayload payload) {
                 completions.add(completion(payload, sequence, own));
             } else {
-                claims.add(new CommittedCommands(session, sequence, own.lastIndex(), first));
+                commands.add(new CommittedCommands(session, sequence, own.lastIndex(), first));
             }
         }
-        route.complete(completions);
-        if (!claims.isEmpty()) {
-            route.claim(claims);
-        }
-        pump();
+        settle(completions, commands);
     }
 
     private static Runnable completion(PendingPayload append, long sequence, Session own) {
@@ -249,17 +246,17 @@ public final class MemberSession {
     }
 
     /** Handles a rejection by the leader, or by a member on the way to it. */
-    void refused(Packet.Refusal refusal) {
-        boolean isPermanent = refusal.code() == Packet.Refusal.Code.NO_SESSION
-                || refusal.code()
-                        == Packet.Refusal.Code.INVALID; // later appends would wait for the rejected one forever
+    void rejected(Packet.Refusal reason) {
+        // INVALID ends the session too, because later appends would wait for the rejected one forever.
+        boolean isPermanent =
+                reason.code() == Packet.Refusal.Code.NO_SESSION || reason.code() == Packet.Refusal.Code.INVALID;
         if (isPermanent && open) {
-            loseSession(refusal.detail());
+            loseSession(reason.detail());
         }
         // Back off once per burst of rejections, and longer each time that nothing was applied in between.
         if (ticksUntilRetry == 0) {
             backoffTicks =
-                    refusal.code() == Packet.Refusal.Code.BUSY ? Math.min(MAX_BACKOFF_TICKS, 2 * backoffTicks) : 1;
+                    reason.code() == Packet.Refusal.Code.BUSY ? Math.min(MAX_BACKOFF_TICKS, 2 * backoffTicks) : 1;
             ticksUntilRetry = backoffTicks;
         }
     }
@@ -267,8 +264,8 @@ public final class MemberSession {
     /** Retries all appends in flight, because the leader or the connection to it has changed. */
     public void leaderChanged() {
         ticksUntilRetry = 0;
-        sendAllAgain();
-        pump();
+        retryAll();
+        sendPending();
     }
 
     public void tick() {
@@ -277,28 +274,22 @@ public final class MemberSession {
             return;
         }
         if (ticksUntilRetry > 0 && --ticksUntilRetry == 0) {
-            sendAllAgain();
+            retryAll();
         } else if (++ticksWithoutProgress >= retryTicks) {
-            sendAllAgain();
+            retryAll();
         }
-        pump();
+        sendPending();
     }
 
     /** Fails all pending appends because the member has stopped. */
     public void close(RaftException cause) {
-        closed = cause;
-        List<Runnable> completions = new ArrayList<>();
-        for (PendingAppend<?> append : inFlight) {
-            RaftException unknown = new OutcomeUnknownException(
-                    "The append was sent, and the member stopped before the outcome was known: it may be committed, once.",
-                    cause);
-            completions.add(() -> append.fail(unknown));
-        }
+        closeCause = cause;
+        List<Runnable> completions = failInFlight(() -> new OutcomeUnknownException(
+                "The append was sent, and the member stopped before the outcome was known: it may be committed, once.",
+                cause));
         completions.addAll(failures(unsent, cause));
-        inFlight.clear();
         unsent.clear();
-        toSend.clear();
-        route.complete(completions);
+        complete(completions);
     }
 
     private static List<Runnable> failures(Iterable<PendingAppend<?>> appends, RaftException cause) {
@@ -309,87 +300,50 @@ public final class MemberSession {
         return completions;
     }
 
-    private void sendAllAgain() {
+    private void retryAll() {
         ticksWithoutProgress = 0;
-        toSend.clear();
-        toSend.addAll(inFlight);
+        window.rewind();
         if (session != 0 && !open) {
-            route.open(session);
+            opener.accept(session);
         }
     }
 
-    private void pump() {
-        if (isIdle() || closed != null) {
+    private void sendPending() {
+        if (isIdle() || closeCause != null) {
             return;
         }
         if (session == 0) {
-            session = route.random();
-            route.open(session);
+            session = random.getAsLong();
+            opener.accept(session);
         }
         while (open && ticksUntilRetry == 0) {
-            long sequence = nextSequence - toSend.size();
-            PendingAppend<?> first = next();
-            if (first == null) {
+            Packet.Append packet = window.nextPacket(session, openedIndex, unsent);
+            if (packet == null) {
                 return;
             }
-            route.append(
-                    new Packet.Append(session, openedIndex, sequence, false, first.machine(), payloadsFrom(first)));
+            window.sent(packet); // first, because an immediate rejection may reset the window
+            sender.accept(packet);
         }
     }
 
-    /** Collects the payloads of one packet, which are all for the same state machine. */
-    private List<byte[]> payloadsFrom(PendingAppend<?> first) {
-        List<byte[]> payloads = new ArrayList<>(Math.min(USUAL_PACKET, 1 + toSend.size() + unsent.size()));
-        long bytes = 0;
-        for (PendingAppend<?> append = first; append != null; append = next()) {
-            if (append.machine() != first.machine()) {
-                toSend.addFirst(append);
-                break;
-            }
-            payloads.add(append.payload());
-            bytes += append.payload().length;
-            if (bytes >= MAX_PACKET_BYTES) {
-                break;
-            }
-        }
-        return payloads;
-    }
-
-    /** Returns the next append to send. Retries come first. */
-    private @Nullable PendingAppend<?> next() {
-        PendingAppend<?> again = toSend.poll();
-        return again == null ? numberNext() : again;
-    }
-
-    private @Nullable PendingAppend<?> numberNext() {
-        while (inFlight.size() < MAX_IN_FLIGHT && inFlightBytes < MAX_IN_FLIGHT_BYTES) {
-            PendingAppend<?> next = unsent.poll();
-            if (next == null) {
-                return null;
-            }
-            if (next.send()) {
-                nextSequence++;
-                inFlight.add(next);
-                inFlightBytes += next.payload().length;
-                return next;
-            }
-        }
-        return null;
+    private boolean hasCapacity() {
+        return window.size() < MAX_IN_FLIGHT && window.bytes() < MAX_IN_FLIGHT_BYTES;
     }
 
     private void loseSession(String detail) {
-        List<Runnable> completions = new ArrayList<>();
-        for (PendingAppend<?> append : inFlight) {
-            RaftException unknown = new OutcomeUnknownException("The append was sent, and its session is gone ("
-                    + detail + "): it may have been committed, once. Pando does not retry it.");
-            completions.add(() -> append.fail(unknown));
-        }
-        inFlight.clear();
-        toSend.clear();
-        inFlightBytes = 0;
-        nextSequence = 1;
         open = false;
         session = 0;
-        route.complete(completions);
+        complete(failInFlight(() -> new OutcomeUnknownException("The append was sent, and its session is gone ("
+                + detail + "): it may have been committed, once. Pando does not retry it.")));
+    }
+
+    /** Empties the window, and returns the completions that fail its appends. */
+    private List<Runnable> failInFlight(Supplier<RaftException> failure) {
+        List<Runnable> completions = new ArrayList<>();
+        for (PendingAppend<?> append : window.reset()) {
+            RaftException cause = failure.get();
+            completions.add(() -> append.fail(cause));
+        }
+        return completions;
     }
 }

@@ -2,6 +2,7 @@ package dev.pando.runtime.append;
 
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
+import dev.pando.internal.InflightWindow;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
@@ -12,7 +13,8 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
  * <p>However the append ends, it releases its bytes in {@link PendingBytesLimiter} exactly once, before the caller is
  * notified. A caller that appends again at once therefore finds the capacity free.
  */
-public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permits PendingPayload, PendingCommand {
+public abstract sealed class PendingAppend<T> extends CompletableFuture<T> implements InflightWindow.Item
+        permits PendingPayload, PendingCommand {
     /** The append has no sequence number yet, and can be withdrawn without a trace. */
     private static final int QUEUED = 0;
 
@@ -38,12 +40,10 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
         this.payload = payload;
     }
 
-    /** The id of the command's state machine, or 0 for a raw append. */
-    abstract int machine();
-
-    abstract PendingBytesLimiter room();
+    abstract PendingBytesLimiter limiter();
 
     /** Returns the payload, until it is {@linkplain #releasePayload released}. */
+    @Override
     public final byte[] payload() {
         return payload;
     }
@@ -58,8 +58,8 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
         state = bytes << PHASE_BITS | QUEUED;
     }
 
-    /** Marks the append as sent. Returns false if it was withdrawn and must not get a sequence number. */
-    final boolean send() {
+    @Override
+    public final boolean markSent() {
         if (isDone()) {
             withdraw();
         }
@@ -71,7 +71,7 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
         boolean isWithdrawn = leaveQueue(WITHDRAWN) != SENT;
         if (isWithdrawn) {
             releasePayload();
-            giveBack(); // the caller may have completed the future in a way that is not overridden here
+            releaseBytes(); // the caller may have completed the future in a way that is not overridden here
         }
         return isWithdrawn;
     }
@@ -79,17 +79,17 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
     /** Moves a queued append to the phase, and returns the previous phase. */
     private int leaveQueue(int phase) {
         while (true) {
-            int now = state;
-            if ((now & PHASE) != QUEUED || STATE.compareAndSet(this, now, now | phase)) {
-                return now & PHASE;
+            int current = state;
+            if ((current & PHASE) != QUEUED || STATE.compareAndSet(this, current, current | phase)) {
+                return current & PHASE;
             }
         }
     }
 
-    private void giveBack() {
-        for (int now = state; now > PHASE; now = state) {
-            if (STATE.compareAndSet(this, now, now & PHASE)) {
-                room().giveBack(now >> PHASE_BITS);
+    private void releaseBytes() {
+        for (int current = state; current > PHASE; current = state) {
+            if (STATE.compareAndSet(this, current, current & PHASE)) {
+                limiter().release(current >> PHASE_BITS);
             }
         }
     }
@@ -107,19 +107,19 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> permi
 
     @Override
     public final boolean complete(T value) {
-        giveBack();
+        releaseBytes();
         return super.complete(value);
     }
 
     @Override
     public final boolean completeExceptionally(Throwable cause) {
-        giveBack();
+        releaseBytes();
         return super.completeExceptionally(cause);
     }
 
     @Override
     public final boolean cancel(boolean mayInterrupt) {
-        giveBack();
+        releaseBytes();
         return super.cancel(mayInterrupt);
     }
 }

@@ -4,20 +4,20 @@ import dev.pando.Appended;
 
 /** A local caller's raw append, which completes with its position in the log. */
 public final class PendingPayload extends PendingAppend<Appended> {
-    private final PendingBytesLimiter room;
+    private final PendingBytesLimiter limiter;
 
-    public PendingPayload(PendingBytesLimiter room, byte[] payload) {
+    public PendingPayload(PendingBytesLimiter limiter, byte[] payload) {
         super(payload);
-        this.room = room;
+        this.limiter = limiter;
     }
 
     @Override
-    int machine() {
+    public int machine() {
         return 0;
     }
 
     @Override
-    PendingBytesLimiter room() {
-        return room;
+    PendingBytesLimiter limiter() {
+        return limiter;
     }
 }

@@ -1,5 +1,7 @@
 package dev.pando.runtime.node;
 
+import dev.pando.runtime.append.CommittedCommands;
+import java.util.List;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.core.membership.MemberId;
@@ -104,7 +106,7 @@ public final class NodeComponents {
                 repairCoordinator::found);
         priorityMonitor = new LeaderPriorityMonitor(node, peers);
         stalledLeader = new StalledLeaderMonitor(node);
-        memberSession = new MemberSession(loops.node, new MemberSessionRoute(node, resources), config.electionTicks());
+        memberSession = new MemberSession(loops.node, loops.callbacks, resources.environment()::random, config.electionTicks(), this::openOwnSession, this::appendOwn, this::awaitResults);
         requests = new LeaderRequestRouter(node, this);
         configChanges = new ConfigChangeQueue(node, level, incarnations, dialer);
         unresponsiveMembers = new UnresponsiveMemberRemover(
@@ -144,6 +146,20 @@ public final class NodeComponents {
     private void leaderReachable() {
         memberSession.leaderChanged();
         requests.leaderReachable();
+    }
+
+    private void openOwnSession(long session) {
+        appends.openOwn(session);
+    }
+
+    private void appendOwn(Packet.Append append) {
+        appends.fromHere(append);
+    }
+
+    private void awaitResults(List<CommittedCommands> committed) {
+        if (machines != null) {
+            machines.claim(committed);
+        }
     }
 
     private void toClient(long session, Packet packet) {
