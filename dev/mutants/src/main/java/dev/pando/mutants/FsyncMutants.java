@@ -67,10 +67,10 @@ final class FsyncMutants {
             Mutant.of(
                     "replacement-snapshot-rename-is-not-synced",
                     "The name of the replacement of a corrupt snapshot is not durable.",
-                    STORAGE.edit("snapshot/FileSnapshotStore", """
-                            disk.rename(whole, pathOf(snapshot));
-                            disk.syncDirectory(folder);
-                            """, "disk.rename(whole, pathOf(snapshot));")),
+                    STORAGE.edit(
+                            "snapshot/SnapshotQuarantine",
+                            "directory.renameDurably(received,",
+                            "directory.disk.rename(received,")),
             Mutant.of(
                     "repaired-record-is-not-synced",
                     "A running member does not fsync a record that it has repaired.",

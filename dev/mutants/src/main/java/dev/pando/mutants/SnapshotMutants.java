@@ -64,7 +64,7 @@ final class SnapshotMutants {
                     "s18-newest-snapshot-is-deleted-at-a-start",
                     "A start deletes the snapshot that the log goes on from.",
                     STORAGE.edit(
-                            "snapshot/FileSnapshotStore",
+                            "snapshot/SnapshotDirectory",
                             "(snapshot != null && isStale(snapshot, index))",
                             "(snapshot != null && snapshot.index() <= index)")),
             Mutant.of(
@@ -78,12 +78,9 @@ final class SnapshotMutants {
                     "s18-log-is-dropped-before-the-name-is-durable",
                     "The folder with a snapshot's name is not synced before the log that it covers is dropped.",
                     STORAGE.edit(
-                            "snapshot/FileSnapshotStore",
-                            """
-                            disk.rename(path, SnapshotNames.snapshot(folder, point.index(), point.term()));
-                            disk.syncDirectory(folder);
-                            """,
-                            "disk.rename(path, SnapshotNames.snapshot(folder, point.index(), point.term()));")),
+                            "snapshot/FileSnapshotWriter",
+                            "directory.renameDurably(path,",
+                            "directory.disk.rename(path,")),
             Mutant.of(
                     "s26-snapshot-has-the-sessions-of-a-later-index",
                     "A snapshot holds the sessions as they are when it is written.",
@@ -113,9 +110,9 @@ final class SnapshotMutants {
                     "l10-transfer-starts-over",
                     "What came of a snapshot before a crash is fetched again.",
                     STORAGE.edit(
-                            "snapshot/FileSnapshotStore",
-                            "before = IncomingSnapshot.resume(disk, folder, group, snapshot, syncBytes(), options.notices());",
-                            "before = null;")),
+                            "snapshot/TransferManager",
+                            "IncomingSnapshot.resume(disk, directory.folder, directory.group, snapshot, syncBytes, notices);",
+                            "null;")),
             Mutant.of(
                     "l10-who-has-no-snapshot-is-asked-again",
                     "Who was named, and has no snapshot, is asked for it again at each heartbeat, instead of the leader.",

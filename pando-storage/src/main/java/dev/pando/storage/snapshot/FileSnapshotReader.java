@@ -17,27 +17,36 @@ final class FileSnapshotReader implements SnapshotStore.Reader {
     private final Path path;
     private final Disk.File file;
     private final SnapshotInput input;
-    private final Runnable onDamaged;
+    private final Runnable onCorrupt;
     private final Runnable onClosed;
 
     /** The unread part of the current chunk; null at the end of the snapshot. */
     private @Nullable ByteBuffer content = ByteBuffer.allocate(0);
 
-    private boolean done;
+    private boolean closed;
 
     FileSnapshotReader(
             SnapshotStore.Snapshot snapshot,
             Path path,
             Disk.File file,
-            SnapshotHeader.Found found,
-            Runnable onDamaged,
-            Runnable onClosed) {
+            long group,
+            Runnable onCorrupt,
+            Runnable onClosed)
+            throws IOException {
         this.snapshot = snapshot;
         this.path = path;
         this.file = file;
-        this.onDamaged = onDamaged;
+        this.onCorrupt = onCorrupt;
         this.onClosed = onClosed;
-        this.input = new SnapshotInput(file, path, found, snapshot.fileBytes());
+        try {
+            SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
+            if (found.header().id() != snapshot.id() || file.size() != snapshot.fileBytes()) {
+                throw new CorruptLogException(path, 0, 0, "the ID or size of the snapshot file changed unexpectedly.");
+            }
+            this.input = new SnapshotInput(file, path, found, snapshot.fileBytes());
+        } catch (IOException e) {
+            throw fail(e);
+        }
     }
 
     @Override
@@ -48,7 +57,11 @@ final class FileSnapshotReader implements SnapshotStore.Reader {
     @Override
     public int read(ByteBuffer target) throws IOException {
         if (content != null && !content.hasRemaining()) {
-            content = checked(input::next);
+            try {
+                content = input.next();
+            } catch (IOException e) {
+                throw fail(e);
+            }
         }
         ByteBuffer rest = content;
         if (rest == null) {
@@ -60,22 +73,10 @@ final class FileSnapshotReader implements SnapshotStore.Reader {
         return length;
     }
 
-    /** A read operation. */
-    private interface Reading {
-        @Nullable ByteBuffer read() throws IOException;
-    }
-
-    /** Runs a read. Any failure marks the snapshot as corrupt, so that it gets replaced. */
-    private @Nullable ByteBuffer checked(Reading reading) throws IOException {
-        try {
-            return reading.read();
-        } catch (StorageException e) {
-            onDamaged.run();
-            throw e;
-        } catch (IOException e) {
-            onDamaged.run();
-            throw new CorruptLogException(path, 0, 0, "the disk returned a read error: " + e + ".");
-        }
+    /** Marks the snapshot as corrupt after any failed read, so that it gets replaced. */
+    private StorageException fail(IOException cause) {
+        onCorrupt.run();
+        return SnapshotInput.readFailure(path, cause);
     }
 
     @Override
@@ -84,23 +85,24 @@ final class FileSnapshotReader implements SnapshotStore.Reader {
             throw new IllegalArgumentException("Cannot read " + maxBytes + " bytes at offset " + position
                     + " of a snapshot file of " + snapshot.fileBytes() + " bytes.");
         }
-        ByteBuffer piece = ByteBuffer.allocate((int) Math.min(maxBytes, snapshot.fileBytes() - position));
-        checked(() -> {
-            file.read(piece, position);
-            if (piece.hasRemaining()) {
+        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(maxBytes, snapshot.fileBytes() - position));
+        try {
+            file.read(chunk, position);
+            if (chunk.hasRemaining()) {
                 throw new CorruptLogException(path, file.size(), 0, "the file is truncated.");
             }
-            return null;
-        });
-        return piece.flip();
+        } catch (IOException e) {
+            throw fail(e);
+        }
+        return chunk.flip();
     }
 
     @Override
     public void close() throws IOException {
-        if (done) {
+        if (closed) {
             return;
         }
-        done = true;
+        closed = true;
         input.close();
         try {
             file.close();

@@ -41,15 +41,15 @@ public final class SnapshotVerifier {
         SnapshotNames.Named named = SnapshotNames.parse(name);
         try (Disk.File file = disk.open(path)) {
             if (named != null) {
-                String holds = "entries 1 to " + named.index() + ", term " + named.term();
-                files.add(new SurveyedFile(path, file.size(), holds, check(file, path, named)));
+                String contents = "entries 1 to " + named.index() + ", term " + named.term();
+                files.add(new SurveyedFile(path, file.size(), contents, check(file, path, named)));
             } else if (name.equals(SnapshotNames.INCOMING_STATE)) {
                 files.add(incoming(file, path));
             } else if (!name.equals(SnapshotNames.INCOMING)) {
-                String what = SnapshotNames.isUnfinished(name)
+                String note = SnapshotNames.isUnfinished(name)
                         ? "the snapshot was never finished; the next start deletes it."
                         : "this file does not belong to Pando.";
-                files.add(new SurveyedFile(path, file.size(), "unused data", List.of(Finding.note(path, 0, 0, what))));
+                files.add(new SurveyedFile(path, file.size(), "unused data", List.of(Finding.note(path, 0, 0, note))));
             }
         }
     }
@@ -57,19 +57,15 @@ public final class SnapshotVerifier {
     private List<Finding> check(Disk.File file, Path path, SnapshotNames.Named name) throws IOException {
         try {
             SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
-            FileSnapshotStore.checkName(found.header().point(), path, name);
-            try (SnapshotInput input = new SnapshotInput(file, path, found, file.size())) {
-                while (input.next() != null) {
-                    // reading verifies each chunk
-                }
-            }
+            name.checkMatches(found.header().point(), path);
+            SnapshotInput.verify(file, path, found, file.size());
             if (name.isSetAside()) {
-                Path former = SnapshotNames.snapshot(folder, name.index(), name.term());
+                Path original = SnapshotNames.snapshot(folder, name.index(), name.term());
                 return List.of(Finding.note(
                         path,
                         0,
                         0,
-                        "the snapshot was marked as corrupt but is now intact; rename it to " + former.getFileName()
+                        "the snapshot was marked as corrupt but is now intact; rename it to " + original.getFileName()
                                 + " to use it again."));
             }
             coveredUpTo = Math.max(coveredUpTo, name.index());
@@ -82,12 +78,12 @@ public final class SnapshotVerifier {
     private SurveyedFile incoming(Disk.File file, Path path) throws IOException {
         try {
             long index = TransferCheckpoint.indexIn(disk, path, group);
-            String what = index == 0
+            String note = index == 0
                     ? "the transfer checkpoint is corrupt; the next start discards the partial snapshot,"
                             + " which is then fetched again."
                     : "the snapshot transfer was interrupted; it resumes when the member runs.";
-            String holds = index == 0 ? "a partial snapshot" : "a partial snapshot of entries 1 to " + index;
-            return new SurveyedFile(path, file.size(), holds, List.of(Finding.note(path, 0, 0, what)));
+            String contents = index == 0 ? "a partial snapshot" : "a partial snapshot of entries 1 to " + index;
+            return new SurveyedFile(path, file.size(), contents, List.of(Finding.note(path, 0, 0, note)));
         } catch (StorageException e) {
             return new SurveyedFile(path, file.size(), "a partial snapshot", List.of(Finding.of(e, path)));
         }

@@ -341,7 +341,7 @@ class SnapshotFailureTest {
             }
             assertThat(writer.finish()).isTrue();
         }
-        assertThat(disk.largestWrite()).isLessThanOrEqualTo(ChunkFormat.HEAD_BYTES + ChunkFormat.MAX_CONTENT_BYTES);
+        assertThat(disk.largestWrite()).isLessThanOrEqualTo(ChunkFormat.HEADER_BYTES + ChunkFormat.MAX_CONTENT_BYTES);
         assertThat(disk.largestUnsynced()).isLessThanOrEqualTo((4L << 20) + 2 * ChunkFormat.MAX_CONTENT_BYTES);
     }
 }

@@ -119,8 +119,8 @@ class SnapshotRotTest {
         new SplittableRandom(1).nextBytes(content);
         byte[] one = Made.of(Made.point(5, 2), content, 1).file();
         byte[] two = Made.of(Made.point(5, 2), content, 2).file();
-        int chunk = ChunkFormat.HEAD_BYTES + ChunkFormat.MAX_CONTENT_BYTES;
-        int first = one.length - ChunkFormat.HEAD_BYTES - ChunkFormat.END_BYTES - 3 * chunk;
+        int chunk = ChunkFormat.HEADER_BYTES + ChunkFormat.MAX_CONTENT_BYTES;
+        int first = one.length - ChunkFormat.HEADER_BYTES - ChunkFormat.END_BYTES - 3 * chunk;
         byte[] stranger = one.clone();
         System.arraycopy(two, first, stranger, first, chunk);
         assertThat(damageIn(holding(stranger)).offset()).isEqualTo(first);

@@ -73,14 +73,14 @@ final class SnapshotFuzzTest {
     private static void mendChunks(ByteBuffer in, int from) {
         int at = from;
         int number = 0;
-        while (at + ChunkFormat.HEAD_BYTES <= in.capacity()) {
-            ChunkFormat.Head head = ChunkFormat.head(in, at);
-            int room = in.capacity() - at - ChunkFormat.HEAD_BYTES;
+        while (at + ChunkFormat.HEADER_BYTES <= in.capacity()) {
+            ChunkFormat.Header head = ChunkFormat.header(in, at);
+            int room = in.capacity() - at - ChunkFormat.HEADER_BYTES;
             if (!head.isPlausible() || head.length() > room) {
                 return;
             }
-            ChunkFormat.putHead(in, at, head.length(), head.contentLength(), head.kind(), number++, HEADER.id());
-            at += ChunkFormat.HEAD_BYTES + head.length();
+            ChunkFormat.putHeader(in, at, head.length(), head.contentLength(), head.kind(), number++, HEADER.id());
+            at += ChunkFormat.HEADER_BYTES + head.length();
         }
     }
 

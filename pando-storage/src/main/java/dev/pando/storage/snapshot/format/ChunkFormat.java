@@ -11,7 +11,7 @@ public final class ChunkFormat {
     /** The maximum uncompressed content of a chunk. */
     public static final int MAX_CONTENT_BYTES = 64 << 10;
 
-    public static final int HEAD_BYTES = 20;
+    public static final int HEADER_BYTES = 20;
 
     /** The size of the end marker's body: the length and checksum of the whole content. */
     public static final int END_BYTES = Long.BYTES + Integer.BYTES;
@@ -34,7 +34,7 @@ public final class ChunkFormat {
      * @param contentLength their uncompressed length; 0 for the end marker
      * @param number the chunk's number, from 0; for the end marker, the number of chunks
      */
-    public record Head(int length, int contentLength, int kind, int number, int crc) {
+    public record Header(int length, int contentLength, int kind, int number, int crc) {
 
         /** Returns whether the fields are consistent enough to read the chunk's body safely. */
         public boolean isPlausible() {
@@ -52,7 +52,7 @@ public final class ChunkFormat {
     }
 
     /** Writes a chunk header in front of a body that is already in the buffer. */
-    public static void putHead(ByteBuffer out, int at, int length, int contentLength, int kind, int number, long id) {
+    public static void putHeader(ByteBuffer out, int at, int length, int contentLength, int kind, int number, long id) {
         out.putInt(at, length);
         out.putInt(at + CONTENT_LENGTH_AT, contentLength);
         out.putInt(at + KIND_AT, kind);
@@ -60,8 +60,8 @@ public final class ChunkFormat {
         out.putInt(at + CRC_AT, crc(out, at, length, id));
     }
 
-    public static Head head(ByteBuffer in, int at) {
-        return new Head(
+    public static Header header(ByteBuffer in, int at) {
+        return new Header(
                 in.getInt(at),
                 in.getInt(at + CONTENT_LENGTH_AT),
                 in.getInt(at + KIND_AT),
@@ -77,12 +77,12 @@ public final class ChunkFormat {
         return new Checksum()
                 .add(id)
                 .add(in, at, CRC_AT)
-                .add(in, at + HEAD_BYTES, length)
+                .add(in, at + HEADER_BYTES, length)
                 .value();
     }
 
     /** Starts the checksum of the whole content with the header's checksum, which ties the end marker to one header. */
-    static CRC32C contentSum(int headerCrc) {
+    static CRC32C contentCrc(int headerCrc) {
         CRC32C sum = new CRC32C();
         sum.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, headerCrc));
         return sum;

@@ -80,32 +80,32 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
         long size = file.size();
         ByteBuffer start = ByteBuffer.allocate(BYTES);
         if (file.read(start, 0) < BYTES) {
-            throw damaged(path, "the file ends after " + size + " bytes, inside its header.");
+            throw corrupt(path, "the file ends after " + size + " bytes, inside its header.");
         }
         if (start.getLong(0) != MAGIC) {
-            throw damaged(path, "the file does not start with the magic number of a snapshot.");
+            throw corrupt(path, "the file does not start with the magic number of a snapshot.");
         }
         int length = start.getInt(LENGTH_AT);
         boolean plausible = length >= BYTES && length <= Math.min(size, MAX_BYTES);
-        ByteBuffer whole = start;
+        ByteBuffer encoded = start;
         if (plausible) {
-            whole = ByteBuffer.allocate(length);
-            plausible = file.read(whole, 0) == length;
-            whole.clear();
+            encoded = ByteBuffer.allocate(length);
+            plausible = file.read(encoded, 0) == length;
+            encoded.clear();
         }
-        if (!plausible || whole.getInt(CRC_AT) != Checksum.ofBlock(whole, CRC_AT, length)) {
-            throw damaged(path, "the checksum of the snapshot header is wrong.");
+        if (!plausible || encoded.getInt(CRC_AT) != Checksum.ofBlock(encoded, CRC_AT, length)) {
+            throw corrupt(path, "the checksum of the snapshot header is wrong.");
         }
-        int format = whole.getInt(FORMAT_AT);
+        int format = encoded.getInt(FORMAT_AT);
         if (format != FORMAT) {
             throw new UnknownFormatException(path, Integer.toUnsignedString(format), FORMAT);
         }
-        SnapshotHeader header = decode(whole, path);
+        SnapshotHeader header = decode(encoded, path);
         if (header.group != group) {
             throw new StorageException("%s belongs to group %016x, not to group %016x: it was put in the wrong folder."
                     .formatted(path, header.group, group));
         }
-        return new Found(header, length, whole.getInt(CRC_AT));
+        return new Found(header, length, encoded.getInt(CRC_AT));
     }
 
     private static SnapshotHeader decode(ByteBuffer in, Path path) throws StorageException {
@@ -115,7 +115,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
                 && removedCount >= 0
                 && BYTES + (long) configurationLength + (long) removedCount * ID_BYTES == in.capacity();
         if (!fits || in.getLong(INDEX_AT) < 1 || in.getLong(TERM_AT) < 1) {
-            throw damaged(path, "the fields of the snapshot header are inconsistent.");
+            throw corrupt(path, "the fields of the snapshot header are inconsistent.");
         }
         byte[] configuration = new byte[configurationLength];
         in.position(BYTES).get(configuration);
@@ -134,7 +134,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
         }
     }
 
-    private static CorruptLogException damaged(Path path, String what) {
+    private static CorruptLogException corrupt(Path path, String what) {
         return new CorruptLogException(path, 0, 0, what);
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.storage.snapshot.format;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.Notices;
+import dev.pando.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ public final class SnapshotInput implements AutoCloseable {
     private final Path path;
     private final long id;
     private final long limit;
-    private final CRC32C sum;
+    private final CRC32C contentCrc;
     private final Inflater inflater = new Inflater(true);
     private final byte[] inflated = new byte[ChunkFormat.MAX_CONTENT_BYTES];
 
@@ -37,11 +38,11 @@ public final class SnapshotInput implements AutoCloseable {
         this.path = path;
         this.id = found.header().id();
         this.limit = limit;
-        this.sum = ChunkFormat.contentSum(found.crc());
+        this.contentCrc = ChunkFormat.contentCrc(found.crc());
         this.position = found.length();
         this.windowStart = position;
         this.window = ByteBuffer.allocate(
-                        (int) Math.max(ChunkFormat.HEAD_BYTES, Math.min(WINDOW_BYTES, limit - position)))
+                        (int) Math.max(ChunkFormat.HEADER_BYTES, Math.min(WINDOW_BYTES, limit - position)))
                 .limit(0);
     }
 
@@ -52,29 +53,29 @@ public final class SnapshotInput implements AutoCloseable {
      * @throws CorruptLogException if verification fails
      */
     public @Nullable ByteBuffer next() throws IOException {
-        ChunkFormat.Head head = loadWhole();
-        if (head == null) {
-            throw damaged("the file ends in the middle of a chunk.");
+        ChunkFormat.Header header = loadChunk();
+        if (header == null) {
+            throw corrupt("the file ends in the middle of a chunk.");
         }
         int at = (int) (position - windowStart);
-        check(head, at);
-        ByteBuffer bytes = window.slice(at + ChunkFormat.HEAD_BYTES, head.length());
-        if (head.kind() == ChunkFormat.END) {
-            checkEnd(head, bytes);
+        check(header, at);
+        ByteBuffer bytes = window.slice(at + ChunkFormat.HEADER_BYTES, header.length());
+        if (header.kind() == ChunkFormat.END) {
+            checkEnd(header, bytes);
             return null;
         }
-        ByteBuffer content = head.kind() == ChunkFormat.DEFLATED ? inflate(bytes, head.contentLength()) : bytes;
-        sum.update(content.duplicate());
-        contentBytes += head.contentLength();
+        ByteBuffer content = header.kind() == ChunkFormat.DEFLATED ? inflate(bytes, header.contentLength()) : bytes;
+        contentCrc.update(content.duplicate());
+        contentBytes += header.contentLength();
         chunks++;
-        position += ChunkFormat.HEAD_BYTES + head.length();
+        position += ChunkFormat.HEADER_BYTES + header.length();
         return content;
     }
 
     /** Returns the end offset of the last valid chunk that lies entirely below the limit. Used to resume a transfer. */
     public long validUpTo(Notices notices) throws IOException {
         try {
-            while (loadWhole() != null) {
+            while (loadChunk() != null) {
                 if (next() == null) {
                     return limit;
                 }
@@ -90,15 +91,15 @@ public final class SnapshotInput implements AutoCloseable {
     }
 
     /** Loads a chunk into the buffer; returns null if it extends beyond the limit. */
-    private ChunkFormat.@Nullable Head loadWhole() throws IOException {
-        if (!load(ChunkFormat.HEAD_BYTES)) {
+    private ChunkFormat.@Nullable Header loadChunk() throws IOException {
+        if (!load(ChunkFormat.HEADER_BYTES)) {
             return null;
         }
-        ChunkFormat.Head head = ChunkFormat.head(window, (int) (position - windowStart));
-        if (!head.isPlausible()) {
-            throw damaged("the chunk header is invalid.");
+        ChunkFormat.Header header = ChunkFormat.header(window, (int) (position - windowStart));
+        if (!header.isPlausible()) {
+            throw corrupt("the chunk header is invalid.");
         }
-        return load(ChunkFormat.HEAD_BYTES + head.length()) ? head : null;
+        return load(ChunkFormat.HEADER_BYTES + header.length()) ? header : null;
     }
 
     private boolean load(int length) throws IOException {
@@ -114,21 +115,21 @@ public final class SnapshotInput implements AutoCloseable {
         return window.limit() - (position - windowStart) >= length;
     }
 
-    private void check(ChunkFormat.Head head, int at) throws CorruptLogException {
-        if (head.crc() != ChunkFormat.crc(window, at, head.length(), id)) {
-            throw damaged("the chunk's checksum is wrong.");
+    private void check(ChunkFormat.Header header, int at) throws CorruptLogException {
+        if (header.crc() != ChunkFormat.crc(window, at, header.length(), id)) {
+            throw corrupt("the chunk's checksum is wrong.");
         }
-        if (head.number() != chunks) {
-            throw damaged("found chunk " + head.number() + " where chunk " + chunks + " was expected.");
+        if (header.number() != chunks) {
+            throw corrupt("found chunk " + header.number() + " where chunk " + chunks + " was expected.");
         }
     }
 
-    private void checkEnd(ChunkFormat.Head head, ByteBuffer bytes) throws CorruptLogException {
-        if (bytes.getLong(0) != contentBytes || bytes.getInt(Long.BYTES) != (int) sum.getValue()) {
-            throw damaged("the checksum of the whole snapshot content is wrong.");
+    private void checkEnd(ChunkFormat.Header header, ByteBuffer bytes) throws CorruptLogException {
+        if (bytes.getLong(0) != contentBytes || bytes.getInt(Long.BYTES) != (int) contentCrc.getValue()) {
+            throw corrupt("the checksum of the whole snapshot content is wrong.");
         }
-        if (position + ChunkFormat.HEAD_BYTES + head.length() != limit) {
-            throw damaged("there is unexpected data after the end marker.");
+        if (position + ChunkFormat.HEADER_BYTES + header.length() != limit) {
+            throw corrupt("there is unexpected data after the end marker.");
         }
     }
 
@@ -147,33 +148,49 @@ public final class SnapshotInput implements AutoCloseable {
             // The inflater may only detect the end of the stream when asked for more output.
             boolean ended = inflater.finished() || (inflater.inflate(new byte[1]) == 0 && inflater.finished());
             if (length != contentLength || !ended || inflater.getRemaining() > 0) {
-                throw damaged("the decompressed chunk does not have the length stated in its header.");
+                throw corrupt("the decompressed chunk does not have the length stated in its header.");
             }
         } catch (DataFormatException e) {
-            throw damaged("the chunk cannot be decompressed: " + e.getMessage() + ".");
+            throw corrupt("the chunk cannot be decompressed: " + e.getMessage() + ".");
         }
         return ByteBuffer.wrap(inflated, 0, contentLength);
     }
 
-    private CorruptLogException damaged(String what) {
+    private CorruptLogException corrupt(String what) {
         return new CorruptLogException(path, position, 0, what);
+    }
+
+    /** Reads a snapshot's whole content, which verifies every chunk and the end marker. */
+    public static void verify(Disk.File file, Path path, SnapshotHeader.Found found, long limit) throws IOException {
+        try (SnapshotInput input = new SnapshotInput(file, path, found, limit)) {
+            while (input.next() != null) {
+                // reading verifies each chunk
+            }
+        }
+    }
+
+    /** Returns the exception to throw for a failed read. A read error of the disk counts as corruption. */
+    public static StorageException readFailure(Path path, IOException cause) {
+        return cause instanceof StorageException known
+                ? known
+                : new CorruptLogException(path, 0, 0, "the disk returned a read error: " + cause + ".");
     }
 
     /** Checks that a file ends with its end marker, and so was not truncated. */
     public static void checkNotTruncated(Disk.File file, Path path, SnapshotHeader.Found found) throws IOException {
-        int length = ChunkFormat.HEAD_BYTES + ChunkFormat.END_BYTES;
+        int length = ChunkFormat.HEADER_BYTES + ChunkFormat.END_BYTES;
         long at = file.size() - length;
         ByteBuffer end = ByteBuffer.allocate(length);
-        boolean whole = at >= found.length() && file.read(end, at) == length;
-        if (whole) {
-            ChunkFormat.Head head = ChunkFormat.head(end, 0);
-            whole = head.kind() == ChunkFormat.END
-                    && head.isPlausible()
-                    && head.crc()
+        boolean intact = at >= found.length() && file.read(end, at) == length;
+        if (intact) {
+            ChunkFormat.Header header = ChunkFormat.header(end, 0);
+            intact = header.kind() == ChunkFormat.END
+                    && header.isPlausible()
+                    && header.crc()
                             == ChunkFormat.crc(
-                                    end, 0, head.length(), found.header().id());
+                                    end, 0, header.length(), found.header().id());
         }
-        if (!whole) {
+        if (!intact) {
             throw new CorruptLogException(
                     path, Math.max(0, at), 0, "the end marker is missing: the file is truncated.");
         }

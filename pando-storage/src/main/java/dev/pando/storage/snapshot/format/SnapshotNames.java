@@ -1,12 +1,14 @@
 package dev.pando.storage.snapshot.format;
 
+import dev.pando.core.SnapshotPoint;
+import dev.pando.storage.StorageException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The file names in a group's snapshot directory. */
 public final class SnapshotNames {
     private static final String SNAPSHOT = ".snapshot";
-    private static final String DAMAGED = ".damaged";
+    private static final String SET_ASIDE = ".damaged";
     private static final String UNFINISHED = ".new";
     private static final int DIGITS = 16;
 
@@ -23,7 +25,15 @@ public final class SnapshotNames {
      *
      * @param isSetAside whether the snapshot was marked as corrupt and is no longer read
      */
-    public record Named(String name, long index, long term, boolean isSetAside) {}
+    public record Named(String name, long index, long term, boolean isSetAside) {
+        /** Checks that the snapshot found in the file is the one that this name describes. */
+        public void checkMatches(SnapshotPoint point, Path path) throws StorageException {
+            if (point.index() != index || point.term() != term) {
+                throw new StorageException(path + " contains the snapshot of entry " + point.index() + ", term "
+                        + point.term() + ", which does not match its name: the file was renamed or misplaced.");
+            }
+        }
+    }
 
     public static Path folder(Path group) {
         return group.resolve("snapshots");
@@ -35,7 +45,7 @@ public final class SnapshotNames {
 
     /** Returns the name for a snapshot that is corrupt and could not be replaced. */
     public static Path setAside(Path folder, long index, long term) {
-        return folder.resolve("%016x-%016x".formatted(index, term) + DAMAGED);
+        return folder.resolve("%016x-%016x".formatted(index, term) + SET_ASIDE);
     }
 
     /** Returns a temporary name, used until the file is complete. Start-up deletes such files. */
@@ -53,9 +63,9 @@ public final class SnapshotNames {
 
     /** Parses a file name; returns null if it is not the name of a snapshot. */
     public static @Nullable Named parse(String name) {
-        String ending = name.substring(Math.min(name.length(), 2 * DIGITS + 1));
-        boolean isSetAside = ending.equals(DAMAGED);
-        if ((!isSetAside && !ending.equals(SNAPSHOT))
+        String suffix = name.substring(Math.min(name.length(), 2 * DIGITS + 1));
+        boolean isSetAside = suffix.equals(SET_ASIDE);
+        if ((!isSetAside && !suffix.equals(SNAPSHOT))
                 || name.charAt(DIGITS) != '-'
                 || !isNumber(name, 0)
                 || !isNumber(name, DIGITS + 1)) {

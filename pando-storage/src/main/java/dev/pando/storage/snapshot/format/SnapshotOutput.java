@@ -17,13 +17,13 @@ public final class SnapshotOutput implements AutoCloseable {
     private final Disk.File file;
     private final int syncBytes;
     private final long id;
-    private final CRC32C sum;
+    private final CRC32C contentCrc;
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
 
     /** The content of the chunk being built, after space for its header. */
-    private final byte[] content = new byte[ChunkFormat.HEAD_BYTES + ChunkFormat.MAX_CONTENT_BYTES];
+    private final byte[] content = new byte[ChunkFormat.HEADER_BYTES + ChunkFormat.MAX_CONTENT_BYTES];
 
-    private final byte[] deflated = new byte[ChunkFormat.HEAD_BYTES + ChunkFormat.MAX_CONTENT_BYTES];
+    private final byte[] deflated = new byte[ChunkFormat.HEADER_BYTES + ChunkFormat.MAX_CONTENT_BYTES];
     private int filled;
 
     /** The number of chunks until compression is tried again. */
@@ -40,7 +40,7 @@ public final class SnapshotOutput implements AutoCloseable {
         this.file = file;
         this.syncBytes = syncBytes;
         this.id = header.id();
-        this.sum = ChunkFormat.contentSum(SnapshotHeader.crcIn(encoded));
+        this.contentCrc = ChunkFormat.contentCrc(SnapshotHeader.crcIn(encoded));
         put(encoded);
     }
 
@@ -52,7 +52,7 @@ public final class SnapshotOutput implements AutoCloseable {
     public void write(ByteBuffer source) throws IOException {
         while (source.hasRemaining()) {
             int length = Math.min(source.remaining(), ChunkFormat.MAX_CONTENT_BYTES - filled);
-            source.get(content, ChunkFormat.HEAD_BYTES + filled, length);
+            source.get(content, ChunkFormat.HEADER_BYTES + filled, length);
             filled += length;
             if (filled == ChunkFormat.MAX_CONTENT_BYTES) {
                 putChunk();
@@ -65,22 +65,22 @@ public final class SnapshotOutput implements AutoCloseable {
         if (filled > 0) {
             putChunk();
         }
-        ByteBuffer end = ByteBuffer.allocate(ChunkFormat.HEAD_BYTES + ChunkFormat.END_BYTES);
-        end.putLong(ChunkFormat.HEAD_BYTES, contentBytes);
-        end.putInt(ChunkFormat.HEAD_BYTES + Long.BYTES, (int) sum.getValue());
-        ChunkFormat.putHead(end, 0, ChunkFormat.END_BYTES, 0, ChunkFormat.END, chunks, id);
+        ByteBuffer end = ByteBuffer.allocate(ChunkFormat.HEADER_BYTES + ChunkFormat.END_BYTES);
+        end.putLong(ChunkFormat.HEADER_BYTES, contentBytes);
+        end.putInt(ChunkFormat.HEADER_BYTES + Long.BYTES, (int) contentCrc.getValue());
+        ChunkFormat.putHeader(end, 0, ChunkFormat.END_BYTES, 0, ChunkFormat.END, chunks, id);
         put(end);
         file.sync();
     }
 
     private void putChunk() throws IOException {
-        sum.update(content, ChunkFormat.HEAD_BYTES, filled);
-        int smaller = deflate();
-        byte[] bytes = smaller > 0 ? deflated : content;
-        int length = smaller > 0 ? smaller : filled;
-        ByteBuffer out = ByteBuffer.wrap(bytes, 0, ChunkFormat.HEAD_BYTES + length);
-        ChunkFormat.putHead(
-                out, 0, length, filled, smaller > 0 ? ChunkFormat.DEFLATED : ChunkFormat.STORED, chunks, id);
+        contentCrc.update(content, ChunkFormat.HEADER_BYTES, filled);
+        int deflatedLength = deflate();
+        byte[] bytes = deflatedLength > 0 ? deflated : content;
+        int length = deflatedLength > 0 ? deflatedLength : filled;
+        ByteBuffer out = ByteBuffer.wrap(bytes, 0, ChunkFormat.HEADER_BYTES + length);
+        ChunkFormat.putHeader(
+                out, 0, length, filled, deflatedLength > 0 ? ChunkFormat.DEFLATED : ChunkFormat.STORED, chunks, id);
         put(out);
         chunks = Math.incrementExact(chunks);
         contentBytes += filled;
@@ -98,14 +98,14 @@ public final class SnapshotOutput implements AutoCloseable {
             return 0;
         }
         deflater.reset();
-        deflater.setInput(content, ChunkFormat.HEAD_BYTES, filled);
+        deflater.setInput(content, ChunkFormat.HEADER_BYTES, filled);
         deflater.finish();
         int length = 0;
         while (!deflater.finished() && length < limit) {
-            length += deflater.deflate(deflated, ChunkFormat.HEAD_BYTES + length, limit - length);
+            length += deflater.deflate(deflated, ChunkFormat.HEADER_BYTES + length, limit - length);
         }
-        boolean isWorthIt = deflater.finished() && length <= filled - filled / 3;
-        chunksUntilCompression = isWorthIt ? 0 : UNCOMPRESSED_CHUNKS;
+        boolean compressesWell = deflater.finished() && length <= filled - filled / 3;
+        chunksUntilCompression = compressesWell ? 0 : UNCOMPRESSED_CHUNKS;
         return deflater.finished() ? length : 0;
     }
 

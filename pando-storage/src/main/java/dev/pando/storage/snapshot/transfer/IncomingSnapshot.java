@@ -22,10 +22,10 @@ public final class IncomingSnapshot {
     private final Disk disk;
     private final Path folder;
     private final Path path;
-    private final SnapshotHeader header;
+    private final long group;
     private final Snapshot snapshot;
     private final Disk.File file;
-    private final TransferCheckpoint state;
+    private final TransferCheckpoint checkpoint;
     private final int syncBytes;
 
     private long received; // all guarded by this
@@ -36,20 +36,20 @@ public final class IncomingSnapshot {
     private IncomingSnapshot(
             Disk disk,
             Path folder,
-            SnapshotHeader header,
+            long group,
             Snapshot snapshot,
             Disk.File file,
-            TransferCheckpoint state,
+            TransferCheckpoint checkpoint,
             int syncBytes) {
         this.disk = disk;
         this.folder = folder;
         this.path = folder.resolve(SnapshotNames.INCOMING);
-        this.header = header;
+        this.group = group;
         this.snapshot = snapshot;
         this.file = file;
-        this.state = state;
+        this.checkpoint = checkpoint;
         this.syncBytes = syncBytes;
-        this.received = state.durable();
+        this.received = checkpoint.durable();
     }
 
     /**
@@ -63,21 +63,21 @@ public final class IncomingSnapshot {
         SnapshotHeader header = new SnapshotHeader(group, snapshot.id(), snapshot.point());
         delete(disk, folder);
         Disk.@Nullable File file = null;
-        @Nullable TransferCheckpoint state = null;
+        @Nullable TransferCheckpoint checkpoint = null;
         try {
             file = disk.create(folder.resolve(SnapshotNames.INCOMING));
-            Path statePath = folder.resolve(SnapshotNames.INCOMING_STATE);
-            state = TransferCheckpoint.create(disk, statePath, header, snapshot.fileBytes());
+            Path checkpointPath = folder.resolve(SnapshotNames.INCOMING_STATE);
+            checkpoint = TransferCheckpoint.create(disk, checkpointPath, header, snapshot.fileBytes());
             // Make the names durable before the first mark, so that a mark never refers to an older file of the same
             // name.
             disk.syncDirectory(folder);
-            return new IncomingSnapshot(disk, folder, header, snapshot, file, state, syncBytes);
+            return new IncomingSnapshot(disk, folder, group, snapshot, file, checkpoint, syncBytes);
         } catch (IOException | RuntimeException e) {
             if (file != null) {
                 file.close();
             }
-            if (state != null) {
-                state.close();
+            if (checkpoint != null) {
+                checkpoint.close();
             }
             if (e instanceof DiskFullException) {
                 delete(disk, folder);
@@ -96,58 +96,41 @@ public final class IncomingSnapshot {
     public static @Nullable IncomingSnapshot resume(
             Disk disk, Path folder, long group, Snapshot snapshot, int syncBytes, Notices notices) throws IOException {
         SnapshotHeader header = new SnapshotHeader(group, snapshot.id(), snapshot.point());
-        Path statePath = folder.resolve(SnapshotNames.INCOMING_STATE);
-        TransferCheckpoint state = TransferCheckpoint.open(disk, statePath, header, snapshot.fileBytes());
-        if (state == null) {
+        Path checkpointPath = folder.resolve(SnapshotNames.INCOMING_STATE);
+        TransferCheckpoint checkpoint = TransferCheckpoint.open(disk, checkpointPath, header, snapshot.fileBytes());
+        if (checkpoint == null) {
             return null;
         }
-        @Nullable IncomingSnapshot found = null;
-        try {
-            found = resume(disk, folder, header, snapshot, state, syncBytes, notices);
-            return found;
-        } finally {
-            if (found == null) {
-                state.close();
-            }
-        }
-    }
-
-    private static @Nullable IncomingSnapshot resume(
-            Disk disk,
-            Path folder,
-            SnapshotHeader header,
-            Snapshot snapshot,
-            TransferCheckpoint state,
-            int syncBytes,
-            Notices notices)
-            throws IOException {
         Path path = folder.resolve(SnapshotNames.INCOMING);
-        long durable = state.durable();
-        if (durable <= 0 || durable > snapshot.fileBytes()) {
-            return null;
-        }
-        Disk.File file;
+        Disk.@Nullable File file = null;
+        @Nullable IncomingSnapshot resumed = null;
         try {
-            file = disk.open(path);
-        } catch (NoSuchFileException e) {
-            return null;
-        }
-        boolean resumes = false;
-        try {
-            long sound = validUpTo(file, path, header, durable, notices);
-            if (sound == 0) {
+            long durable = checkpoint.durable();
+            if (durable <= 0 || durable > snapshot.fileBytes()) {
                 return null;
             }
-            if (sound < durable) {
-                state.mark(sound); // lower the mark before the data after it is truncated and overwritten
+            try {
+                file = disk.open(path);
+            } catch (NoSuchFileException e) {
+                return null;
             }
-            file.truncate(sound);
-            IncomingSnapshot incoming = new IncomingSnapshot(disk, folder, header, snapshot, file, state, syncBytes);
-            resumes = true;
-            return incoming;
+            long valid = validUpTo(file, path, header, durable, notices);
+            if (valid == 0) {
+                return null;
+            }
+            if (valid < durable) {
+                checkpoint.mark(valid); // lower the mark before the data after it is truncated and overwritten
+            }
+            file.truncate(valid);
+            resumed = new IncomingSnapshot(disk, folder, group, snapshot, file, checkpoint, syncBytes);
+            return resumed;
         } finally {
-            if (!resumes) {
-                file.close();
+            if (resumed == null) {
+                try (checkpoint) {
+                    if (file != null) {
+                        file.close();
+                    }
+                }
             }
         }
     }
@@ -196,31 +179,35 @@ public final class IncomingSnapshot {
     }
 
     /** See {@link dev.pando.storage.SnapshotStore.Transfer#append}. */
-    public synchronized void append(ByteBuffer piece) throws IOException {
+    public synchronized void append(ByteBuffer chunk) throws IOException {
         checkUsable();
-        int length = piece.remaining();
-        if (length > snapshot.fileBytes() - received) {
-            throw new IllegalArgumentException("A chunk of " + length + " bytes at offset " + received
-                    + " goes beyond the end of a snapshot of " + snapshot.fileBytes() + " bytes.");
-        }
+        int length = chunk.remaining();
+        checkFits(snapshot, received, length);
         try {
-            file.write(piece.duplicate(), received);
+            file.write(chunk.duplicate(), received);
         } catch (DiskFullException e) {
             throw new StorageFullException(folder, length, e); // a retry overwrites any partial write
         } catch (IOException e) {
             throw fail(e);
         }
-        piece.position(piece.limit());
+        chunk.position(chunk.limit());
         received += length;
-        if (received - state.durable() >= syncBytes) {
+        if (received - checkpoint.durable() >= syncBytes) {
             sync();
+        }
+    }
+
+    static void checkFits(Snapshot snapshot, long offset, int length) {
+        if (length > snapshot.fileBytes() - offset) {
+            throw new IllegalArgumentException("A chunk of " + length + " bytes at offset " + offset
+                    + " goes beyond the end of a snapshot of " + snapshot.fileBytes() + " bytes.");
         }
     }
 
     private void sync() throws IOException {
         try {
             syncFile();
-            state.mark(received);
+            checkpoint.mark(received);
         } catch (StorageFullException e) {
             throw e;
         } catch (IOException e) {
@@ -235,10 +222,10 @@ public final class IncomingSnapshot {
         try {
             file.sync();
         } catch (DiskFullException e) {
-            file.truncate(state.durable());
-            long lacking = received - state.durable();
-            received = state.durable();
-            throw new StorageFullException(folder, lacking, e);
+            file.truncate(checkpoint.durable());
+            long unsynced = received - checkpoint.durable();
+            received = checkpoint.durable();
+            throw new StorageFullException(folder, unsynced, e);
         }
     }
 
@@ -259,19 +246,19 @@ public final class IncomingSnapshot {
         if (complete) {
             return snapshot.point();
         }
-        if (state.durable() < received) {
+        if (checkpoint.durable() < received) {
             sync();
         }
         try {
-            check();
+            verify(file, path, group, snapshot);
         } catch (StorageException e) {
             discard();
-            if (e instanceof CorruptLogException damage) {
+            if (e instanceof CorruptLogException corruption) {
                 throw new CorruptLogException(
                         path,
-                        damage.offset(),
+                        corruption.offset(),
                         0,
-                        damage.what(),
+                        corruption.what(),
                         "The received data was discarded; the snapshot must be fetched again.");
             }
             throw e;
@@ -280,17 +267,14 @@ public final class IncomingSnapshot {
         return snapshot.point();
     }
 
-    private void check() throws IOException {
-        SnapshotHeader.Found found = SnapshotHeader.read(file, path, header.group());
-        if (!found.header().equals(header)) {
+    /** Verifies that a completely received file is intact and is the announced snapshot. */
+    static void verify(Disk.File file, Path path, long group, Snapshot snapshot) throws IOException {
+        SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
+        if (found.header().id() != snapshot.id() || !found.header().point().equals(snapshot.point())) {
             throw new CorruptLogException(
                     path, 0, 0, "the received snapshot is not the one that the sender announced.");
         }
-        try (SnapshotInput input = new SnapshotInput(file, path, found, snapshot.fileBytes())) {
-            while (input.next() != null) {
-                // reading verifies each chunk
-            }
-        }
+        SnapshotInput.verify(file, path, found, snapshot.fileBytes());
     }
 
     /** Durably renames the file to its final name, and deletes the transfer checkpoint. */
@@ -313,7 +297,7 @@ public final class IncomingSnapshot {
         if (!closed) {
             closed = true;
             file.close();
-            state.close();
+            checkpoint.close();
         }
     }
 

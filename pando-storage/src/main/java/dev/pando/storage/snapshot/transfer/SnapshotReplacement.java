@@ -1,13 +1,10 @@
 package dev.pando.storage.snapshot.transfer;
 
 import dev.pando.core.SnapshotPoint;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageFullException;
-import dev.pando.storage.snapshot.format.SnapshotHeader;
-import dev.pando.storage.snapshot.format.SnapshotInput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -21,29 +18,37 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
     private final Path path;
     private final Disk.File file;
     private final int syncBytes;
-    private final Ending ending;
+    private final FileHandler onComplete;
+    private final FileHandler onAbort;
     private long received;
     private long synced;
     private boolean done;
 
-    /** Callbacks for the outcome of the transfer. */
-    public interface Ending {
-        /** Called when the file is complete and durable, to give it its final name. */
-        void complete(Path path) throws IOException;
-
-        /** Called when the file is no longer needed. */
-        void drop(Path path) throws IOException;
+    /** Takes over the file when the transfer ends. */
+    public interface FileHandler {
+        void accept(Path path) throws IOException;
     }
 
-    /** @param path the file to write; it must not exist yet */
+    /**
+     * @param path the file to write; it must not exist yet
+     * @param onComplete gives the file its final name, once it is verified and durable
+     * @param onAbort deletes the file, if the transfer is closed before that
+     */
     public SnapshotReplacement(
-            Disk disk, long group, SnapshotStore.Snapshot snapshot, Path path, int syncBytes, Ending ending)
+            Disk disk,
+            long group,
+            SnapshotStore.Snapshot snapshot,
+            Path path,
+            int syncBytes,
+            FileHandler onComplete,
+            FileHandler onAbort)
             throws IOException {
         this.group = group;
         this.snapshot = snapshot;
         this.path = path;
         this.syncBytes = syncBytes;
-        this.ending = ending;
+        this.onComplete = onComplete;
+        this.onAbort = onAbort;
         try {
             this.file = disk.create(path);
         } catch (DiskFullException e) {
@@ -57,14 +62,11 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
     }
 
     @Override
-    public void append(ByteBuffer piece) throws IOException {
-        int length = piece.remaining();
-        if (length > snapshot.fileBytes() - received) {
-            throw new IllegalArgumentException("A chunk of " + length + " bytes at offset " + received
-                    + " goes beyond the end of a snapshot of " + snapshot.fileBytes() + " bytes.");
-        }
+    public void append(ByteBuffer chunk) throws IOException {
+        int length = chunk.remaining();
+        IncomingSnapshot.checkFits(snapshot, received, length);
         try {
-            file.write(piece, received);
+            file.write(chunk, received);
             received += length;
             if (received - synced >= syncBytes) {
                 file.sync();
@@ -82,24 +84,11 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
         } catch (DiskFullException e) {
             throw new StorageFullException(path, received - synced, e);
         }
-        check();
+        IncomingSnapshot.verify(file, path, group, snapshot);
         file.close();
         done = true;
-        ending.complete(path);
+        onComplete.accept(path);
         return snapshot.point();
-    }
-
-    private void check() throws IOException {
-        SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
-        if (found.header().id() != snapshot.id() || !found.header().point().equals(snapshot.point())) {
-            throw new CorruptLogException(
-                    path, 0, 0, "the received snapshot is not the one that the sender announced.");
-        }
-        try (SnapshotInput input = new SnapshotInput(file, path, found, snapshot.fileBytes())) {
-            while (input.next() != null) {
-                // reading verifies each chunk
-            }
-        }
     }
 
     @Override
@@ -107,7 +96,7 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
         if (!done) {
             done = true;
             file.close();
-            ending.drop(path);
+            onAbort.accept(path);
         }
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checkpoint file of a snapshot transfer. It identifies the snapshot, and holds two alternately written marks that
  * record how many bytes are durable. A mark is written after the fsync that it describes, so any mark that reaches the
- * disk is true.
+ * disk is true. Not thread-safe; {@link IncomingSnapshot} guards it.
  */
 public final class TransferCheckpoint implements AutoCloseable {
     private static final int FORMAT = 1;
@@ -53,13 +53,13 @@ public final class TransferCheckpoint implements AutoCloseable {
 
     /** Creates and fsyncs the file. The caller must fsync the directory. */
     static TransferCheckpoint create(Disk disk, Path path, SnapshotHeader header, long fileBytes) throws IOException {
-        ByteBuffer head = encode(header, fileBytes);
-        int length = head.capacity();
-        ByteBuffer whole =
-                ByteBuffer.allocate(length + MARKS * MARK_BYTES).put(head).clear();
+        ByteBuffer prefix = encode(header, fileBytes);
+        int length = prefix.capacity();
+        ByteBuffer contents =
+                ByteBuffer.allocate(length + MARKS * MARK_BYTES).put(prefix).clear();
         Disk.File file = disk.create(path);
         try {
-            file.write(whole, 0);
+            file.write(contents, 0);
             file.sync();
             return new TransferCheckpoint(file, header.id(), length);
         } catch (IOException | RuntimeException e) {
@@ -71,28 +71,28 @@ public final class TransferCheckpoint implements AutoCloseable {
     /** Opens the file if it describes exactly this snapshot; otherwise returns null. */
     static @Nullable TransferCheckpoint open(Disk disk, Path path, SnapshotHeader header, long fileBytes)
             throws IOException {
-        ByteBuffer head = encode(header, fileBytes);
+        ByteBuffer prefix = encode(header, fileBytes);
         Disk.File file;
         try {
             file = disk.open(path);
         } catch (NoSuchFileException e) {
             return null;
         }
-        boolean same = false;
+        boolean matches = false;
         try {
-            ByteBuffer found = ByteBuffer.allocate(head.capacity());
-            same = file.read(found, 0) == head.capacity() && found.clear().equals(head);
-            if (!same) {
+            ByteBuffer found = ByteBuffer.allocate(prefix.capacity());
+            matches = file.read(found, 0) == prefix.capacity() && found.clear().equals(prefix);
+            if (!matches) {
                 return null;
             }
-            TransferCheckpoint state = new TransferCheckpoint(file, header.id(), head.capacity());
-            state.readMarks();
-            return state;
+            TransferCheckpoint checkpoint = new TransferCheckpoint(file, header.id(), prefix.capacity());
+            checkpoint.readMarks();
+            return checkpoint;
         } catch (IOException e) {
-            same = false;
+            matches = false;
             return null; // read error
         } finally {
-            if (!same) {
+            if (!matches) {
                 file.close();
             }
         }
@@ -114,14 +114,14 @@ public final class TransferCheckpoint implements AutoCloseable {
             if (length < HEADER_AT || length > Math.min(file.size(), MAX_BYTES)) {
                 return 0;
             }
-            ByteBuffer head = ByteBuffer.allocate(length);
-            if (file.read(head, 0) < length || head.getInt(CRC_AT) != Checksum.ofBlock(head, CRC_AT, length)) {
+            ByteBuffer prefix = ByteBuffer.allocate(length);
+            if (file.read(prefix, 0) < length || prefix.getInt(CRC_AT) != Checksum.ofBlock(prefix, CRC_AT, length)) {
                 return 0;
             }
-            if (head.getInt(FORMAT_AT) != FORMAT) {
-                throw new UnknownFormatException(path, Integer.toUnsignedString(head.getInt(FORMAT_AT)), FORMAT);
+            if (prefix.getInt(FORMAT_AT) != FORMAT) {
+                throw new UnknownFormatException(path, Integer.toUnsignedString(prefix.getInt(FORMAT_AT)), FORMAT);
             }
-            return head.getLong(GROUP_AT) == group ? head.getLong(INDEX_AT) : 0;
+            return prefix.getLong(GROUP_AT) == group ? prefix.getLong(INDEX_AT) : 0;
         } catch (UnknownFormatException e) {
             throw e;
         } catch (IOException e) {

@@ -1,0 +1,104 @@
+package dev.pando.storage.snapshot;
+
+import dev.pando.core.SnapshotPoint;
+import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.Notices;
+import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.SnapshotStore.Snapshot;
+import dev.pando.storage.SnapshotStore.Transfer;
+import dev.pando.storage.StorageFullException;
+import dev.pando.storage.snapshot.format.SnapshotNames;
+import dev.pando.storage.snapshot.transfer.SnapshotReplacement;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/**
+ * Handles a current snapshot that was found corrupt: re-reads it, replaces it, or sets it aside for the next start.
+ * Thread-safe.
+ */
+final class SnapshotQuarantine {
+    private static final int CHUNK_BYTES = 64 << 10;
+
+    private final SnapshotDirectory directory;
+    private final CurrentSnapshot current;
+    private final Consumer<Snapshot> makeCurrent;
+
+    /** @param makeCurrent called under the directory lock, once a replacement is durable under its final name */
+    SnapshotQuarantine(SnapshotDirectory directory, CurrentSnapshot current, Consumer<Snapshot> makeCurrent) {
+        this.directory = directory;
+        this.current = current;
+        this.makeCurrent = makeCurrent;
+    }
+
+    /**
+     * Reads a snapshot to its end. If it turns out to be readable, rewrites it, since the good data may exist only in
+     * the page cache.
+     *
+     * @throws CorruptLogException if the snapshot is still corrupt
+     */
+    void recheck(SnapshotStore.Reader reader) throws IOException {
+        ByteBuffer content = ByteBuffer.allocate(CHUNK_BYTES);
+        while (reader.read(content.clear()) >= 0) {
+            // reading verifies each chunk
+        }
+        Snapshot snapshot = reader.snapshot();
+        try (Transfer copy = replace(snapshot)) {
+            while (copy.received() < snapshot.fileBytes()) {
+                copy.append(reader.piece(copy.received(), CHUNK_BYTES));
+            }
+            copy.complete();
+        } catch (StorageFullException e) {
+            Notices notices = directory.options.notices();
+            notices.info(
+                    "Could not rewrite the snapshot of entry {}: {}",
+                    snapshot.point().index(),
+                    e.getMessage());
+            current.markIntact(snapshot);
+        }
+    }
+
+    /** See {@link SnapshotStore#replace}. */
+    Transfer replace(Snapshot snapshot) throws IOException {
+        return new SnapshotReplacement(
+                directory.disk,
+                directory.group,
+                snapshot,
+                directory.unfinishedPath(snapshot.point()),
+                directory.syncBytes(),
+                received -> replaceCorrupt(snapshot, received),
+                directory::deleteUnfinished);
+    }
+
+    private void replaceCorrupt(Snapshot snapshot, Path received) throws IOException {
+        synchronized (directory) {
+            directory.checkOpen();
+            Snapshot corrupt = current.get();
+            if (corrupt == null || !current.isCorrupt()) {
+                directory.deleteUnfinished(received);
+                return;
+            }
+            directory.renameDurably(received, directory.pathOf(snapshot));
+            if (!directory.pathOf(corrupt).equals(directory.pathOf(snapshot))) {
+                // Durably, or the next start would treat the old file as the current snapshot.
+                directory.disk.delete(directory.pathOf(corrupt));
+                directory.disk.syncDirectory(directory.folder);
+            }
+            makeCurrent.accept(snapshot);
+        }
+    }
+
+    /** See {@link SnapshotStore#setAside}. */
+    void setAside() throws IOException {
+        synchronized (directory) {
+            Snapshot corrupt = current.get();
+            if (!directory.isClosed() && corrupt != null && current.isCorrupt()) {
+                SnapshotPoint point = corrupt.point();
+                directory.renameDurably(
+                        directory.pathOf(corrupt),
+                        SnapshotNames.setAside(directory.folder, point.index(), point.term()));
+            }
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package dev.pando.storage.snapshot;
+
+import dev.pando.core.SnapshotPoint;
+import dev.pando.storage.Disk;
+import dev.pando.storage.Notices;
+import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.SnapshotStore.Snapshot;
+import dev.pando.storage.SnapshotStore.Transfer;
+import dev.pando.storage.StorageException;
+import dev.pando.storage.snapshot.transfer.IncomingSnapshot;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Manages the one resumable transfer of a peer's snapshot, from the first chunk to installation. Thread-safe: its state
+ * is guarded by the directory lock.
+ */
+final class TransferManager {
+    private final SnapshotDirectory directory;
+    private final CurrentSnapshot current;
+    private @Nullable IncomingSnapshot incoming;
+
+    /** The only handle that may write to {@link #incoming}. */
+    private @Nullable Handle handle;
+
+    TransferManager(SnapshotDirectory directory, CurrentSnapshot current) {
+        this.directory = directory;
+        this.current = current;
+    }
+
+    /** See {@link SnapshotStore#receive}. */
+    Transfer receive(Snapshot snapshot) throws IOException {
+        Disk disk = directory.disk;
+        int syncBytes = directory.syncBytes();
+        synchronized (directory) {
+            directory.create();
+            handle = null;
+            IncomingSnapshot partial = incoming;
+            if (partial == null) {
+                Notices notices = directory.options.notices();
+                partial =
+                        IncomingSnapshot.resume(disk, directory.folder, directory.group, snapshot, syncBytes, notices);
+            } else if (!partial.isUsable() || !partial.snapshot().equals(snapshot)) {
+                incoming = null;
+                partial.discard();
+                partial = null;
+            }
+            if (partial == null) {
+                partial = IncomingSnapshot.begin(disk, directory.folder, directory.group, snapshot, syncBytes);
+            }
+            incoming = partial;
+            handle = new Handle(partial);
+            return handle;
+        }
+    }
+
+    /** Returns the received snapshot; see {@link FileSnapshotStore#checkMayInstall}. The caller holds the lock. */
+    IncomingSnapshot installable(SnapshotPoint point) {
+        if (incoming == null
+                || !incoming.isComplete()
+                || !incoming.isUsable()
+                || !incoming.snapshot().point().equals(point)) {
+            throw new IllegalArgumentException(
+                    "Cannot install the snapshot of entry " + point.index() + ": it has not been received completely.");
+        }
+        if (point.index() <= current.point().index()) {
+            throw new IllegalArgumentException("Cannot install the snapshot of entry " + point.index()
+                    + ": the current snapshot, of entry " + current.point().index() + ", already covers that entry.");
+        }
+        return incoming;
+    }
+
+    /** Durably gives the received snapshot its final name. The caller holds the lock. */
+    Snapshot install(SnapshotPoint point) throws IOException {
+        IncomingSnapshot received = installable(point);
+        received.install(directory.pathOf(received.snapshot()));
+        incoming = null;
+        return received.snapshot();
+    }
+
+    /** Discards an idle transfer that the current snapshot has made obsolete. The caller holds the lock. */
+    void discardIfStale() throws IOException {
+        IncomingSnapshot received = incoming;
+        if (received != null
+                && handle == null
+                && received.snapshot().point().index() <= current.point().index()) {
+            incoming = null;
+            received.discard();
+        }
+    }
+
+    /** Closes the transfer, keeping its data for the next start. The caller holds the lock. */
+    void close() throws IOException {
+        handle = null;
+        if (incoming != null) {
+            incoming.close();
+        }
+    }
+
+    /** A superseded handle rejects calls, so that two never write to the same file. */
+    private final class Handle implements Transfer {
+        private final IncomingSnapshot target;
+
+        Handle(IncomingSnapshot target) {
+            this.target = target;
+        }
+
+        private void checkNotSuperseded() throws StorageException {
+            synchronized (directory) {
+                if (handle != this) {
+                    throw new StorageException("The snapshot transfer was closed or replaced by a newer transfer.");
+                }
+            }
+        }
+
+        @Override
+        public long received() {
+            return target.received();
+        }
+
+        @Override
+        public void append(ByteBuffer chunk) throws IOException {
+            checkNotSuperseded();
+            target.append(chunk);
+        }
+
+        @Override
+        public SnapshotPoint complete() throws IOException {
+            checkNotSuperseded();
+            return target.complete();
+        }
+
+        @Override
+        public void close() throws IOException {
+            synchronized (directory) {
+                if (handle == this) {
+                    handle = null;
+                    if (!directory.isClosed()) {
+                        discardIfStale();
+                        directory.deleteStale(current);
+                    }
+                }
+            }
+        }
+    }
+}
