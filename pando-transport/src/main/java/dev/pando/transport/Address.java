@@ -24,7 +24,7 @@ public record Address(String host, int port) {
                         && (NAME.matcher(host).matches() || IPV6.matcher(host).matches()));
         if (!isHost) {
             throw new IllegalArgumentException(
-                    "'" + brief(host) + "' is not a valid host: give a name or an IP address.");
+                    "'" + abbreviate(host) + "' is not a valid host: give a name or an IP address.");
         }
         if (port < 0 || port > MAX_PORT) {
             throw new IllegalArgumentException("A port must be 0 to 65535, not " + port + ".");
@@ -69,10 +69,10 @@ public record Address(String host, int port) {
 
     private static IllegalArgumentException invalid(String text, String what) {
         return new IllegalArgumentException(
-                "The address '" + brief(text) + "' " + what + ": write HOST:PORT, for example localhost:10240.");
+                "The address '" + abbreviate(text) + "' " + what + ": write HOST:PORT, for example localhost:10240.");
     }
 
-    private static String brief(String text) {
+    private static String abbreviate(String text) {
         return text.length() <= 100 ? text : text.substring(0, 100) + "…";
     }
 
@@ -88,10 +88,10 @@ public record Address(String host, int port) {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
-            UnknownHostException clear = new UnknownHostException("The host '" + host
+            UnknownHostException explained = new UnknownHostException("The host '" + host
                     + "' does not resolve to an address: check its spelling and your DNS settings.");
-            clear.initCause(e);
-            throw clear;
+            explained.initCause(e);
+            throw explained;
         }
     }
 

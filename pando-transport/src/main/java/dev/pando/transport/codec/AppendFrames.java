@@ -59,12 +59,12 @@ final class AppendFrames {
     private static void write(Packet.AppendRefused refused, Output out) throws IOException {
         out.u64(refused.session());
         out.u64(refused.firstSequence());
-        RefusalField.write(refused.refusal(), out);
+        RejectionField.write(refused.refusal(), out);
         out.u64(refused.expected());
     }
 
     private static Packet.AppendRefused appendRefused(Input in) throws WireFormatException {
-        return new Packet.AppendRefused(in.i64(), in.u63(), RefusalField.read(in), in.u63());
+        return new Packet.AppendRefused(in.i64(), in.u63(), RejectionField.read(in), in.u63());
     }
 
     private static void write(Packet.OpenSession open, Output out) throws IOException {
@@ -91,11 +91,11 @@ final class AppendFrames {
 
     private static void write(Packet.Refused refused, Output out) throws IOException {
         out.u64(refused.requestId());
-        RefusalField.write(refused.refusal(), out);
+        RejectionField.write(refused.refusal(), out);
     }
 
     private static Packet.Refused refused(Input in) throws WireFormatException {
-        return new Packet.Refused(in.i64(), RefusalField.read(in));
+        return new Packet.Refused(in.i64(), RejectionField.read(in));
     }
 
     private static void write(Packet.ReadIndex read, Output out) throws IOException {
@@ -144,7 +144,8 @@ final class AppendFrames {
     }
 
     private static Packet.Query query(Input in) throws WireFormatException {
-        return new Packet.Query(in.i64(), in.u16(), freshness(in.u8()), in.blob());
+        return new Packet.Query(
+                in.i64(), in.u16(), in.constant(Freshness.values(), AppendFrames::code, "consistency"), in.blob());
     }
 
     private static int code(Freshness freshness) {
@@ -152,15 +153,6 @@ final class AppendFrames {
             case LINEARIZABLE -> 0;
             case LOCAL -> 1;
             case LEASE -> 2;
-        };
-    }
-
-    private static Freshness freshness(int code) throws WireFormatException {
-        return switch (code) {
-            case 0 -> Freshness.LINEARIZABLE;
-            case 1 -> Freshness.LOCAL;
-            case 2 -> Freshness.LEASE;
-            default -> throw new WireFormatException("Unknown consistency code " + code + ".");
         };
     }
 

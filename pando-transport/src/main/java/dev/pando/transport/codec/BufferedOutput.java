@@ -40,9 +40,9 @@ public final class BufferedOutput implements Output {
     }
 
     /** A non-blocking sink that may accept only part of the bytes. */
-    public interface Taker {
+    public interface Sink {
         /** @return the number of leading bytes accepted */
-        int take(byte[] bytes, int offset, int length) throws IOException;
+        int offer(byte[] bytes, int offset, int length) throws IOException;
     }
 
     /**
@@ -50,12 +50,12 @@ public final class BufferedOutput implements Output {
      *
      * @return whether the sink accepted everything
      */
-    public boolean flushNow(Taker taker) throws IOException {
-        int gathered = buffer.position();
-        int taken = gathered == 0 ? 0 : taker.take(array, 0, gathered);
-        System.arraycopy(array, taken, array, 0, gathered - taken);
-        buffer.position(gathered - taken);
-        return taken == gathered;
+    public boolean flushNow(Sink sink) throws IOException {
+        int buffered = buffer.position();
+        int accepted = buffered == 0 ? 0 : sink.offer(array, 0, buffered);
+        System.arraycopy(array, accepted, array, 0, buffered - accepted);
+        buffer.position(buffered - accepted);
+        return accepted == buffered;
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.io.IOException;
 /** Encodes one membership change: its type, the member and, for an addition, the address. */
 final class ChangeField {
     /** The smallest encoding: a code and an id. */
-    static final int LEAST_BYTES = 17;
+    static final int MIN_BYTES = 17;
 
     private static final int ADD_LEARNER = 0;
     private static final int ADD_REPLICA = 1;
@@ -32,8 +32,7 @@ final class ChangeField {
 
     private static void write(int code, Server server, Output out) throws IOException {
         out.u8(code);
-        out.member(server.id());
-        out.text(server.address());
+        out.server(server);
     }
 
     static Change read(Input in) throws WireFormatException {

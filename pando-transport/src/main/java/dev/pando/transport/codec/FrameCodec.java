@@ -66,14 +66,14 @@ public final class FrameCodec {
      * @throws IllegalArgumentException if a string or list in it is longer than the protocol allows
      */
     public static long length(Packet packet) {
-        Measure measure = new Measure();
+        CountingOutput counter = new CountingOutput();
         try {
             Object body = body(packet);
-            type(body).write(body, measure);
+            type(body).write(body, counter);
         } catch (IOException e) {
             throw new AssertionError("Counting does no I/O.", e);
         }
-        return LENGTH_BYTES + HEADER_BYTES + measure.count();
+        return LENGTH_BYTES + HEADER_BYTES + counter.count();
     }
 
     /**

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FrameInput {
     /** A frame up to this size is allocated in full, whatever the peer has sent so far. */
-    private static final int FIRST_BYTES = 64 << 10;
+    private static final int INITIAL_FRAME_BYTES = 64 << 10;
 
     private InputStream stream;
     private byte[] buffer;
@@ -81,7 +81,7 @@ public final class FrameInput {
             return null;
         }
         if (read < lengthField.length) {
-            throw cutOff();
+            throw truncated();
         }
         int length = ByteBuffer.wrap(lengthField).getInt();
         if (length < FrameCodec.HEADER_BYTES || length > maxBytes) {
@@ -92,12 +92,12 @@ public final class FrameInput {
     }
 
     private byte[] body(int length) throws IOException {
-        byte[] frame = new byte[(int) Math.min(length, Math.max(FIRST_BYTES, received))];
+        byte[] frame = new byte[(int) Math.min(length, Math.max(INITIAL_FRAME_BYTES, received))];
         int filled = 0;
         while (true) {
             filled += fill(frame, filled, frame.length - filled);
             if (filled < frame.length) {
-                throw cutOff();
+                throw truncated();
             }
             if (filled == length) {
                 return frame;
@@ -106,7 +106,7 @@ public final class FrameInput {
         }
     }
 
-    private static EOFException cutOff() {
+    private static EOFException truncated() {
         return new EOFException("The peer closed the connection in the middle of a frame.");
     }
 

@@ -8,6 +8,7 @@ import dev.pando.transport.Verdict;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Encodes and decodes the handshake: the magic bytes and the first frame in each direction. The layout is the same at
@@ -18,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 public final class Handshake {
     private static final int HELLO = 1;
     private static final int WELCOME = 2;
-    private static final int REFUSAL = 3;
+    private static final int REJECTION = 3;
 
     private static final byte[] MAGIC = "PANDO\r\n\0".getBytes(StandardCharsets.US_ASCII);
 
@@ -60,18 +61,18 @@ public final class Handshake {
                 out.u8(welcome.priority());
             });
         }
-        Verdict.Refusal refusal = (Verdict.Refusal) verdict;
-        return encode(REFUSAL, out -> {
-            out.u8(code(refusal.code()));
-            out.sentence(refusal.reason());
+        Verdict.Refusal rejection = (Verdict.Refusal) verdict;
+        return encode(REJECTION, out -> {
+            out.u8(code(rejection.code()));
+            out.message(rejection.reason());
         });
     }
 
     private static byte[] encode(int type, Body body) {
         try {
-            Measure measure = new Measure();
-            body.write(measure);
-            int length = FrameCodec.LENGTH_BYTES + FrameCodec.HEADER_BYTES + (int) measure.count();
+            CountingOutput counter = new CountingOutput();
+            body.write(counter);
+            int length = FrameCodec.LENGTH_BYTES + FrameCodec.HEADER_BYTES + (int) counter.count();
             ByteArrayOutputStream bytes = new ByteArrayOutputStream(MAGIC.length + length);
             BufferedOutput out = new BufferedOutput(bytes, FrameBound.GREETING_BYTES);
             out.bytes(MAGIC, 0, MAGIC.length);
@@ -122,7 +123,7 @@ public final class Handshake {
         int type = in.u8();
         return switch (type) {
             case WELCOME -> welcome(hello, in);
-            case REFUSAL -> new Verdict.Refusal(ofCode(in.u8()), in.text());
+            case REJECTION -> new Verdict.Refusal(ofCode(in.u8()), in.text());
             default ->
                 throw new WireFormatException(
                         "The first frame is of type " + type + ", neither a welcome nor a rejection.");
@@ -151,7 +152,7 @@ public final class Handshake {
      * Responds to a hello. Agrees on the highest protocol level that both sides support, or rejects the hello if there
      * is none. The acceptor decides everything else; the level in its welcome is replaced by the agreed one.
      */
-    public static Verdict answer(Hello hello, Transport.Acceptor acceptor) {
+    public static Verdict respond(Hello hello, Transport.Acceptor acceptor) {
         int highest = acceptor.highestLevel();
         int level = Math.min(hello.maxLevel(), highest);
         if (level < Math.max(hello.minLevel(), ProtocolLevel.LOWEST)) {
@@ -170,7 +171,7 @@ public final class Handshake {
     }
 
     /** Returns the wire code, which never changes. */
-    static int code(Verdict.Code code) {
+    private static int code(Verdict.Code code) {
         return switch (code) {
             case LEVEL -> 0;
             case OTHER_CLUSTER -> 1;
@@ -186,16 +187,9 @@ public final class Handshake {
 
     /** Maps unknown codes from newer members to {@code OPTIONS}, so that their explanation is still shown. */
     private static Verdict.Code ofCode(int code) {
-        return switch (code) {
-            case 0 -> Verdict.Code.LEVEL;
-            case 1 -> Verdict.Code.OTHER_CLUSTER;
-            case 2 -> Verdict.Code.OTHER_MEMBER;
-            case 4 -> Verdict.Code.CLOSED;
-            case 5 -> Verdict.Code.BUSY;
-            case 6 -> Verdict.Code.COPY;
-            case 7 -> Verdict.Code.ITSELF;
-            case 8 -> Verdict.Code.CERTIFICATE;
-            default -> Verdict.Code.OPTIONS;
-        };
+        return Arrays.stream(Verdict.Code.values())
+                .filter(known -> code(known) == code)
+                .findAny()
+                .orElse(Verdict.Code.OPTIONS);
     }
 }

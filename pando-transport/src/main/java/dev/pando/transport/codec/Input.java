@@ -5,6 +5,7 @@ import dev.pando.core.entry.InvalidEntryException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +98,10 @@ public final class Input {
         return flag() ? member() : null;
     }
 
+    Server server() throws WireFormatException {
+        return new Server(member(), text());
+    }
+
     String text() throws WireFormatException {
         int length = u16();
         require(length);
@@ -132,14 +138,30 @@ public final class Input {
         return slice;
     }
 
-    /** @param most the maximum count, needed because each blob takes more memory than wire bytes */
-    List<byte[]> blobs(int most) throws WireFormatException {
-        int count = count(Integer.BYTES, most);
-        List<byte[]> blobs = new ArrayList<>(count);
+    /** @param maxCount needed because each blob takes more memory than wire bytes */
+    List<byte[]> blobs(int maxCount) throws WireFormatException {
+        return list(Integer.BYTES, maxCount, Input::blob);
+    }
+
+    /** Reads a count and that many elements. See {@link #count} for the limits. */
+    <T> List<T> list(int elementBytes, int maxCount, FrameType.Decoder<T> decoder) throws WireFormatException {
+        int count = count(elementBytes, maxCount);
+        List<T> elements = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            blobs.add(blob());
+            elements.add(decoder.read(this));
         }
-        return Collections.unmodifiableList(blobs);
+        return Collections.unmodifiableList(elements);
+    }
+
+    /** Reads the one-byte wire code of an enum constant. An unknown code is an error that names {@code what}. */
+    <E> E constant(E[] values, ToIntFunction<E> codeOf, String what) throws WireFormatException {
+        int code = u8();
+        for (E value : values) {
+            if (codeOf.applyAsInt(value) == code) {
+                return value;
+            }
+        }
+        throw new WireFormatException("Unknown " + what + " code " + code + ".");
     }
 
     /** Reads entry records without copying: each entry is a slice of the frame. */
@@ -160,13 +182,13 @@ public final class Input {
      * Reads and validates the element count of a list.
      *
      * @param elementBytes the minimum size of an element
-     * @param most the maximum count
+     * @param maxCount the maximum count
      */
-    int count(int elementBytes, int most) throws WireFormatException {
+    int count(int elementBytes, int maxCount) throws WireFormatException {
         int count = u31();
-        if (count > most || count > buffer.remaining() / elementBytes) {
+        if (count > maxCount || count > buffer.remaining() / elementBytes) {
             throw new WireFormatException("A list declares " + count + " elements, with " + buffer.remaining()
-                    + " bytes left in the frame and at most " + most + " allowed.");
+                    + " bytes left in the frame and at most " + maxCount + " allowed.");
         }
         return count;
     }

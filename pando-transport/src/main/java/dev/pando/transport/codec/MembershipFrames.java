@@ -3,10 +3,8 @@ package dev.pando.transport.codec;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.core.membership.Server;
 import dev.pando.transport.Packet;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes and decodes the frames for membership changes and leadership transfer: codes 48 to 63. */
@@ -25,8 +23,7 @@ final class MembershipFrames {
 
     private static void write(Packet.Join join, Output out) throws IOException {
         out.u64(join.requestId());
-        out.member(join.server().id());
-        out.text(join.server().address());
+        out.server(join.server());
         out.flag(join.isReplica());
         out.optionalMember(join.replaced());
         out.u16(join.highestLevel());
@@ -34,9 +31,7 @@ final class MembershipFrames {
     }
 
     private static Packet.Join join(Input in) throws WireFormatException {
-        long id = in.i64();
-        Server server = new Server(in.member(), in.text());
-        return new Packet.Join(id, server, in.flag(), in.optionalMember(), in.u16(), in.flag());
+        return new Packet.Join(in.i64(), in.server(), in.flag(), in.optionalMember(), in.u16(), in.flag());
     }
 
     private static void write(Packet.Joining joining, Output out) throws IOException {
@@ -50,13 +45,13 @@ final class MembershipFrames {
     }
 
     private static void write(Packet.Reconfigure reconfigure, Output out) throws IOException {
-        Reconfiguration wanted = reconfigure.reconfiguration();
+        Reconfiguration requested = reconfigure.reconfiguration();
         out.u64(reconfigure.requestId());
-        out.u64(wanted.basedOn());
-        out.flag(wanted.isForced());
+        out.u64(requested.basedOn());
+        out.flag(requested.isForced());
         out.flag(reconfigure.forwarded());
-        out.u32(wanted.changes().size());
-        for (Change change : wanted.changes()) {
+        out.u32(requested.changes().size());
+        for (Change change : requested.changes()) {
             ChangeField.write(change, out);
         }
     }
@@ -66,11 +61,7 @@ final class MembershipFrames {
         long basedOn = in.u63();
         boolean isForced = in.flag();
         boolean isForwarded = in.flag();
-        int count = in.count(ChangeField.LEAST_BYTES, Reconfiguration.MAX_CHANGES);
-        List<Change> changes = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            changes.add(ChangeField.read(in));
-        }
+        List<Change> changes = in.list(ChangeField.MIN_BYTES, Reconfiguration.MAX_CHANGES, ChangeField::read);
         return new Packet.Reconfigure(id, new Reconfiguration(basedOn, changes, isForced), isForwarded);
     }
 

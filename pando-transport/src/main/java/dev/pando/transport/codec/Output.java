@@ -5,6 +5,7 @@ import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sink for encoded fields. {@link Measure} only counts, so that a frame's length is known before its first byte is
- * written, and {@link BufferedOutput} writes. The same encoder drives both, so they cannot disagree.
+ * A sink for encoded fields. {@link CountingOutput} only counts, so that a frame's length is known before its first
+ * byte is written, and {@link BufferedOutput} writes. The same encoder drives both, so they cannot disagree.
  */
 public interface Output {
     /** The maximum size of a {@link #text}, whose length field has 16 bits. */
@@ -23,7 +24,7 @@ public interface Output {
      * The size to which a human-readable message is truncated. A frame with no other variable-length field stays far
      * below 4 KiB.
      */
-    int MAX_SENTENCE_BYTES = 1_000;
+    int MAX_MESSAGE_BYTES = 1_000;
 
     void u8(int value) throws IOException;
 
@@ -60,6 +61,11 @@ public interface Output {
         }
     }
 
+    default void server(Server server) throws IOException {
+        member(server.id());
+        text(server.address());
+    }
+
     /** @throws IllegalArgumentException if it has more than {@value #MAX_TEXT_BYTES} bytes in UTF-8 */
     default void text(String value) throws IOException {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
@@ -79,12 +85,12 @@ public interface Output {
     }
 
     /**
-     * Writes a human-readable message, truncated to {@value #MAX_SENTENCE_BYTES} bytes so that a long one cannot break
+     * Writes a human-readable message, truncated to {@value #MAX_MESSAGE_BYTES} bytes so that a long one cannot break
      * the connection.
      */
-    default void sentence(String value) throws IOException {
+    default void message(String value) throws IOException {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
-        int end = Math.min(utf8.length, MAX_SENTENCE_BYTES);
+        int end = Math.min(utf8.length, MAX_MESSAGE_BYTES);
         while (end < utf8.length && (utf8[end] & 0xc0) == 0x80) { // not in the middle of a character
             end--;
         }

@@ -14,23 +14,23 @@ final class RaftFrames {
             new FrameType<>(17, Message.VoteResponse.class, RaftFrames::write, RaftFrames::voteResponse),
             new FrameType<>(18, Message.AppendRequest.class, RaftFrames::write, RaftFrames::appendRequest),
             new FrameType<>(19, Message.AppendResponse.class, RaftFrames::write, RaftFrames::appendResponse),
-            new FrameType<>(20, Message.TimeoutNow.class, RaftFrames::head, RaftFrames::timeoutNow),
+            new FrameType<>(20, Message.TimeoutNow.class, RaftFrames::writeHeader, RaftFrames::timeoutNow),
             new FrameType<>(21, Message.Removed.class, RaftFrames::write, RaftFrames::removed),
-            new FrameType<>(22, Message.Inquiry.class, RaftFrames::head, RaftFrames::inquiry),
+            new FrameType<>(22, Message.Inquiry.class, RaftFrames::writeHeader, RaftFrames::inquiry),
             new FrameType<>(23, Message.Lacking.class, RaftFrames::write, RaftFrames::lacking),
             new FrameType<>(24, Message.InstallRequest.class, RaftFrames::write, RaftFrames::installRequest));
 
     private RaftFrames() {}
 
     /** Writes the fields that all messages begin with. */
-    private static void head(Message message, Output out) throws IOException {
+    private static void writeHeader(Message message, Output out) throws IOException {
         out.member(message.from());
         out.member(message.to());
         out.u64(message.term());
     }
 
     private static void write(Message.VoteRequest request, Output out) throws IOException {
-        head(request, out);
+        writeHeader(request, out);
         out.u64(request.lastIndex());
         out.u64(request.lastTerm());
         out.flag(request.pre());
@@ -42,7 +42,7 @@ final class RaftFrames {
     }
 
     private static void write(Message.VoteResponse response, Output out) throws IOException {
-        head(response, out);
+        writeHeader(response, out);
         out.flag(response.granted());
         out.flag(response.pre());
     }
@@ -52,7 +52,7 @@ final class RaftFrames {
     }
 
     private static void write(Message.AppendRequest request, Output out) throws IOException {
-        head(request, out);
+        writeHeader(request, out);
         out.u64(request.previousIndex());
         out.u64(request.previousTerm());
         out.u64(request.commitIndex());
@@ -86,7 +86,7 @@ final class RaftFrames {
     }
 
     private static void write(Message.AppendResponse response, Output out) throws IOException {
-        head(response, out);
+        writeHeader(response, out);
         out.flag(response.success());
         out.u64(response.index());
         out.u64(response.hintIndex());
@@ -108,7 +108,7 @@ final class RaftFrames {
     }
 
     private static void write(Message.Lacking lacking, Output out) throws IOException {
-        head(lacking, out);
+        writeHeader(lacking, out);
         out.u64(lacking.index());
     }
 
@@ -117,7 +117,7 @@ final class RaftFrames {
     }
 
     private static void write(Message.InstallRequest request, Output out) throws IOException {
-        head(request, out);
+        writeHeader(request, out);
         out.u64(request.index());
         out.member(request.source());
     }
@@ -127,7 +127,7 @@ final class RaftFrames {
     }
 
     private static void write(Message.Removed removed, Output out) throws IOException {
-        head(removed, out);
+        writeHeader(removed, out);
         out.u64(removed.index());
     }
 

@@ -6,7 +6,6 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Packet;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes and decodes the frames for chunked snapshot transfer: codes 96 to 111. */
@@ -15,7 +14,7 @@ final class SnapshotFrames {
             new FrameType<>(96, Packet.SnapshotQuery.class, SnapshotFrames::write, SnapshotFrames::query),
             new FrameType<>(97, Packet.SnapshotOffer.class, SnapshotFrames::write, SnapshotFrames::offer),
             new FrameType<>(98, Packet.SnapshotRead.class, SnapshotFrames::write, SnapshotFrames::read),
-            new FrameType<>(99, Packet.SnapshotPiece.class, SnapshotFrames::write, SnapshotFrames::piece));
+            new FrameType<>(99, Packet.SnapshotPiece.class, SnapshotFrames::write, SnapshotFrames::chunk));
 
     private static final int MEMBER_BYTES = 2 * Long.BYTES;
 
@@ -47,9 +46,7 @@ final class SnapshotFrames {
     }
 
     private static Packet.SnapshotOffer offer(Input in) throws WireFormatException {
-        long requestId = in.i64();
-        SnapshotPoint point = point(in);
-        return new Packet.SnapshotOffer(requestId, point, in.i64(), in.u63());
+        return new Packet.SnapshotOffer(in.i64(), point(in), in.i64(), in.u63());
     }
 
     private static SnapshotPoint point(Input in) throws WireFormatException {
@@ -58,11 +55,7 @@ final class SnapshotFrames {
         long timeMs = in.u63();
         long configurationIndex = in.u63();
         byte[] configuration = in.blob();
-        int count = in.count(MEMBER_BYTES, Integer.MAX_VALUE);
-        List<MemberId> removed = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            removed.add(in.member());
-        }
+        List<MemberId> removed = in.list(MEMBER_BYTES, Integer.MAX_VALUE, Input::member);
         try {
             ConfigurationAt latest = new ConfigurationAt(configurationIndex, Configuration.decode(configuration));
             return new SnapshotPoint(index, term, timeMs, latest, removed);
@@ -82,14 +75,14 @@ final class SnapshotFrames {
         return new Packet.SnapshotRead(in.i64(), in.i64(), in.u63(), in.u31());
     }
 
-    private static void write(Packet.SnapshotPiece piece, Output out) throws IOException {
-        out.u64(piece.requestId());
-        out.u64(piece.snapshot());
-        out.u64(piece.position());
-        out.blob(piece.bytes());
+    private static void write(Packet.SnapshotPiece chunk, Output out) throws IOException {
+        out.u64(chunk.requestId());
+        out.u64(chunk.snapshot());
+        out.u64(chunk.position());
+        out.blob(chunk.bytes());
     }
 
-    private static Packet.SnapshotPiece piece(Input in) throws WireFormatException {
+    private static Packet.SnapshotPiece chunk(Input in) throws WireFormatException {
         return new Packet.SnapshotPiece(in.i64(), in.i64(), in.u63(), in.slice());
     }
 }

@@ -2,7 +2,6 @@ package dev.pando.transport.codec;
 
 import dev.pando.transport.Packet;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +19,7 @@ final class StatusFrames {
     /** The size of a member whose strings are empty. */
     private static final int MEMBER_BYTES = 16 + 4 * Short.BYTES + 3 * Long.BYTES;
 
-    private static final int FIGURE_BYTES = Short.BYTES + Long.BYTES;
+    private static final int METRIC_BYTES = Short.BYTES + Long.BYTES;
 
     /** The size of an event whose strings are empty. */
     private static final int EVENT_BYTES = 3 * Long.BYTES + 2 * Short.BYTES + 1;
@@ -57,17 +56,17 @@ final class StatusFrames {
         if (machines != null) {
             out.u64(machines.appliedIndex());
             out.u64(machines.haltedIndex());
-            out.sentence(machines.trouble());
+            out.message(machines.trouble());
         }
-        out.sentence(reply.obstacle());
+        out.message(reply.obstacle());
         write(reply.vitals(), out);
     }
 
     private static void write(Packet.Vitals vitals, Output out) throws IOException {
         out.u32(vitals.figures().size());
-        for (Map.Entry<String, Long> figure : vitals.figures().entrySet()) {
-            out.text(figure.getKey());
-            out.u64(figure.getValue());
+        for (Map.Entry<String, Long> metric : vitals.figures().entrySet()) {
+            out.text(metric.getKey());
+            out.u64(metric.getValue());
         }
         out.u32(vitals.events().size());
         for (Packet.MemberEvent event : vitals.events()) {
@@ -76,7 +75,7 @@ final class StatusFrames {
             out.text(event.kind());
             out.u64(event.term());
             out.optionalMember(event.about());
-            out.sentence(event.detail());
+            out.message(event.detail());
         }
     }
 
@@ -93,41 +92,31 @@ final class StatusFrames {
                 in.flag(),
                 in.u63(),
                 in.u16(),
-                members(in),
+                in.list(MEMBER_BYTES, MAX_MEMBERS, StatusFrames::member),
                 in.flag() ? new Packet.MachinesStatus(in.u63(), in.u63(), in.text()) : null,
                 in.text(),
-                new Packet.Vitals(figures(in), events(in)));
+                new Packet.Vitals(metrics(in), in.list(EVENT_BYTES, Packet.Vitals.MAX_EVENTS, StatusFrames::event)));
     }
 
-    private static Map<String, Long> figures(Input in) throws WireFormatException {
-        int count = in.count(FIGURE_BYTES, Packet.Vitals.MAX_FIGURES);
-        Map<String, Long> figures = new LinkedHashMap<>();
+    private static Map<String, Long> metrics(Input in) throws WireFormatException {
+        int count = in.count(METRIC_BYTES, Packet.Vitals.MAX_FIGURES);
+        Map<String, Long> metrics = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
             String name = in.text();
-            if (figures.put(name, in.i64()) != null) {
+            if (metrics.put(name, in.i64()) != null) {
                 throw new WireFormatException("The metric " + name + " appears twice.");
             }
         }
-        return Collections.unmodifiableMap(figures);
+        return Collections.unmodifiableMap(metrics);
     }
 
-    private static List<Packet.MemberEvent> events(Input in) throws WireFormatException {
-        int count = in.count(EVENT_BYTES, Packet.Vitals.MAX_EVENTS);
-        List<Packet.MemberEvent> events = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            events.add(new Packet.MemberEvent(in.u63(), in.u63(), in.text(), in.u63(), in.optionalMember(), in.text()));
-        }
-        return Collections.unmodifiableList(events);
+    private static Packet.MemberEvent event(Input in) throws WireFormatException {
+        return new Packet.MemberEvent(in.u63(), in.u63(), in.text(), in.u63(), in.optionalMember(), in.text());
     }
 
-    private static List<Packet.MemberStatus> members(Input in) throws WireFormatException {
-        int count = in.count(MEMBER_BYTES, MAX_MEMBERS);
-        List<Packet.MemberStatus> members = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            members.add(new Packet.MemberStatus(
-                    in.member(), in.text(), in.text(), in.text(), in.i64(), in.i64(), in.i64(), in.u16()));
-        }
-        return Collections.unmodifiableList(members);
+    private static Packet.MemberStatus member(Input in) throws WireFormatException {
+        return new Packet.MemberStatus(
+                in.member(), in.text(), in.text(), in.text(), in.i64(), in.i64(), in.i64(), in.u16());
     }
 
     private static void write(Packet.MemberStatus member, Output out) throws IOException {

@@ -3,7 +3,6 @@ package dev.pando.transport.codec;
 import dev.pando.core.membership.Server;
 import dev.pando.transport.Packet;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes and decodes the frames with which a member recovers lost entries or its lost term: codes 112 to 127. */
@@ -15,7 +14,7 @@ final class StoredFrames {
             new FrameType<>(115, Packet.TermReply.class, StoredFrames::write, StoredFrames::termReply));
 
     /** An id and an empty address. */
-    private static final int LEAST_SERVER_BYTES = 18;
+    private static final int MIN_SERVER_BYTES = 18;
 
     private static final int MAX_SERVERS = 4_000;
 
@@ -61,8 +60,7 @@ final class StoredFrames {
         out.u32(reply.voters());
         out.u32(reply.servers().size());
         for (Server server : reply.servers()) {
-            out.member(server.id());
-            out.text(server.address());
+            out.server(server);
         }
     }
 
@@ -74,11 +72,7 @@ final class StoredFrames {
         long commitIndex = in.u63();
         long configurationIndex = in.u63();
         int voters = in.u31();
-        int count = in.count(LEAST_SERVER_BYTES, MAX_SERVERS);
-        List<Server> servers = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            servers.add(new Server(in.member(), in.text()));
-        }
+        List<Server> servers = in.list(MIN_SERVER_BYTES, MAX_SERVERS, Input::server);
         return new Packet.TermReply(id, term, leads, lastIndex, commitIndex, configurationIndex, voters, servers);
     }
 }

@@ -32,7 +32,7 @@ final class ConnectionWriter {
     }
 
     /** Returns how long a write has been blocked because the peer is not reading. Thread-safe. */
-    long stuckNanos() {
+    long blockedNanos() {
         return stream.writingNanos();
     }
 
@@ -62,12 +62,12 @@ final class ConnectionWriter {
             queue.wakeWriter();
             return;
         }
-        boolean isLeft = false;
+        boolean hasLeftover = false;
         try {
             write(taken);
-            isLeft = !out.flushNow(stream::writeNow) || stream.hasBuffered();
+            hasLeftover = !out.flushNow(stream::writeNow) || stream.hasBuffered();
         } finally {
-            queue.done(isLeft);
+            queue.done(hasLeftover);
         }
     }
 

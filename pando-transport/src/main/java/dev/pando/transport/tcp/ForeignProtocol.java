@@ -17,7 +17,7 @@ enum ForeignProtocol {
     /** The number of bytes needed to identify the protocol. */
     static final int BYTES = 4;
 
-    private static final List<String> HTTP_BEGINNINGS =
+    private static final List<String> HTTP_PREFIXES =
             List.of("GET ", "POST", "PUT ", "HEAD", "DELE", "OPTI", "PATC", "CONN", "TRAC", "PRI ");
 
     private static final String BODY = "This port speaks Pando's own protocol, not HTTP. Use the pando command.\n";
@@ -34,21 +34,21 @@ enum ForeignProtocol {
     }
 
     /**
-     * @param beginning the first {@value #BYTES} bytes
+     * @param firstBytes the first {@value #BYTES} bytes
      * @return null if they match Pando's magic bytes
      */
-    static @Nullable ForeignProtocol of(byte[] beginning) {
-        if (Arrays.equals(beginning, Arrays.copyOf(Handshake.magic(), BYTES))) {
+    static @Nullable ForeignProtocol of(byte[] firstBytes) {
+        if (Arrays.equals(firstBytes, Arrays.copyOf(Handshake.magic(), BYTES))) {
             return null;
         }
-        String text = new String(beginning, StandardCharsets.ISO_8859_1);
-        if (HTTP_BEGINNINGS.contains(text)) {
+        String text = new String(firstBytes, StandardCharsets.ISO_8859_1);
+        if (HTTP_PREFIXES.contains(text)) {
             return HTTP;
         }
         if (text.startsWith("SSH-")) {
             return SSH;
         }
-        boolean isTls = beginning[0] == 0x16 && beginning[1] == 0x03;
+        boolean isTls = firstBytes[0] == 0x16 && firstBytes[1] == 0x03;
         return isTls ? TLS : UNKNOWN;
     }
 

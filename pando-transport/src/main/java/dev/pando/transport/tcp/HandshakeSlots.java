@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Limits the number of connections that have not completed the handshake. At the limit, one of them is evicted:
  * rejecting the newest instead would let a few idle connections lock out every member. The victim comes from the
  * address with the most pending connections, so a flood mostly evicts itself. Among those, connections that have sent
- * nothing go first, and then the oldest.
+ * nothing go first, and then the oldest. Thread-safe.
  */
 final class HandshakeSlots {
     private final int max;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition left = lock.newCondition();
+    private final Condition slotFreed = lock.newCondition();
 
     /** In arrival order. Guarded by the lock. */
     private final Map<Pending, Stage> slots = new LinkedHashMap<>();
@@ -31,10 +31,10 @@ final class HandshakeSlots {
 
     /** The progress of a pending connection. */
     private enum Stage {
-        SILENT,
-        SPEAKING,
+        NO_DATA,
+        HAS_DATA,
         /** The connection is being evicted. */
-        LEAVING
+        EVICTED
     }
 
     /** A connection that has not completed the handshake. */
@@ -56,31 +56,31 @@ final class HandshakeSlots {
             while (slots.size() >= max) {
                 evictOne();
                 if (slots.size() >= max) { // unless it left at once
-                    left.awaitUninterruptibly();
+                    slotFreed.awaitUninterruptibly();
                 }
             }
-            slots.put(pending, Stage.SILENT);
+            slots.put(pending, Stage.NO_DATA);
         } finally {
             lock.unlock();
         }
     }
 
     private void evictOne() {
-        Pending one = chooseVictim();
-        if (one != null) {
-            slots.put(one, Stage.LEAVING);
-            one.evict();
+        Pending victim = chooseVictim();
+        if (victim != null) {
+            slots.put(victim, Stage.EVICTED);
+            victim.evict();
         }
     }
 
     private @Nullable Pending chooseVictim() {
-        List<Pending> staying = slots.keySet().stream()
-                .filter(pending -> slots.get(pending) != Stage.LEAVING)
+        List<Pending> candidates = slots.keySet().stream()
+                .filter(pending -> slots.get(pending) != Stage.EVICTED)
                 .toList();
         Map<InetAddress, Long> countsByAddress =
-                staying.stream().collect(Collectors.groupingBy(Pending::from, Collectors.counting()));
+                candidates.stream().collect(Collectors.groupingBy(Pending::from, Collectors.counting()));
         Function<Pending, Long> countAtAddress = pending -> countsByAddress.getOrDefault(pending.from(), 0L);
-        return staying.stream() // ties go to the oldest
+        return candidates.stream() // ties go to the oldest
                 .min(Comparator.comparing(countAtAddress).reversed().thenComparing(slots::get))
                 .orElse(null);
     }
@@ -89,7 +89,7 @@ final class HandshakeSlots {
     void onFirstBytes(Pending pending) {
         lock.lock();
         try {
-            slots.replace(pending, Stage.SILENT, Stage.SPEAKING);
+            slots.replace(pending, Stage.NO_DATA, Stage.HAS_DATA);
         } finally {
             lock.unlock();
         }
@@ -99,7 +99,7 @@ final class HandshakeSlots {
         lock.lock();
         try {
             slots.remove(pending);
-            left.signal();
+            slotFreed.signal();
         } finally {
             lock.unlock();
         }

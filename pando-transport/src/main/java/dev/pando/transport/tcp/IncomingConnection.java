@@ -10,6 +10,7 @@ import dev.pando.transport.codec.FrameBound;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
+import dev.pando.transport.tcp.RateLimitedLog.Topic;
 import dev.pando.transport.tls.TlsErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -31,8 +32,10 @@ import org.slf4j.LoggerFactory;
 final class IncomingConnection implements HandshakeSlots.Pending {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingConnection.class);
 
-    private final Engine engine;
+    private final TransportContext context;
+    private final RateLimitedLog log;
     private final TcpListener listener;
+    private final HandshakeSlots slots;
     private final Transport.Acceptor acceptor;
     private final Socket socket;
     private final String remoteAddress;
@@ -41,14 +44,24 @@ final class IncomingConnection implements HandshakeSlots.Pending {
     /** The stream for handshake responses. Used only by this connection's thread. */
     private OutputStream out;
 
-    IncomingConnection(Engine engine, TcpListener listener, Transport.Acceptor acceptor, Socket socket)
+    /** Null until a TLS handshake has completed. Used only by this connection's thread. */
+    private @Nullable TlsStreams tlsStreams;
+
+    IncomingConnection(
+            TransportContext context,
+            TcpListener listener,
+            HandshakeSlots slots,
+            Transport.Acceptor acceptor,
+            Socket socket)
             throws IOException {
-        this.engine = engine;
+        this.context = context;
+        this.log = context.rateLimitedLog();
         this.listener = listener;
+        this.slots = slots;
         this.acceptor = acceptor;
         this.socket = socket;
         this.remoteAddress = new Address(socket.getInetAddress().getHostAddress(), socket.getPort()).toString();
-        this.connection = new TcpConnection(engine, remoteAddress);
+        this.connection = new TcpConnection(context, remoteAddress);
         connection.attach(socket);
         this.out = socket.getOutputStream();
     }
@@ -64,26 +77,24 @@ final class IncomingConnection implements HandshakeSlots.Pending {
 
     @Override
     public void evict() {
-        engine.rateLimitedLog()
-                .info(
-                        RateLimitedLog.Topic.SILENT,
-                        remoteAddress
-                                + " was disconnected before completing the handshake, because too many connections "
-                                + "were pending.");
+        log.info(
+                Topic.INCOMPLETE_HANDSHAKE,
+                remoteAddress
+                        + " was disconnected before completing the handshake, because too many connections "
+                        + "were pending.");
         connection.end(CloseReason.Kind.LOST, "The connection was evicted by newer ones during the handshake.");
     }
 
     @Override
     public void dismiss() {
-        connection.endClosedHere();
+        connection.abort();
     }
 
     private void onTimeout() {
-        engine.rateLimitedLog()
-                .info(
-                        RateLimitedLog.Topic.SILENT,
-                        remoteAddress + " did not complete the handshake within "
-                                + engine.options().greetingTimeout().toMillis() + " ms and was disconnected.");
+        log.info(
+                Topic.INCOMPLETE_HANDSHAKE,
+                remoteAddress + " did not complete the handshake within "
+                        + context.options().greetingTimeout().toMillis() + " ms and was disconnected.");
         connection.end(CloseReason.Kind.LOST, "The handshake timed out.");
     }
 
@@ -93,96 +104,92 @@ final class IncomingConnection implements HandshakeSlots.Pending {
     /** Performs the handshake and, if it succeeds, serves the connection until it ends. */
     void run() {
         try {
-            Accepted greeted = handshakeWithTimeout();
-            if (greeted != null) {
-                connection.open(greeted.in, FrameBound.open(engine.options().maxEntryBytes()));
-                serve(acceptor.accepted(connection, greeted.hello));
+            Accepted accepted = handshakeWithTimeout();
+            if (accepted != null) {
+                connection.open(
+                        socket,
+                        tlsStreams,
+                        accepted.in,
+                        FrameBound.open(context.options().maxEntryBytes()));
+                serve(acceptor.accepted(connection, accepted.hello));
             }
         } catch (IOException e) {
             LOG.debug("{} disconnected before completing the handshake: {}", remoteAddress, e.getMessage());
         } catch (RuntimeException | Error e) {
             connection.failed(e);
         } finally {
-            connection.endClosedHere();
-            listener.greeted(this); // again, in case it was closed before the handshake began
-            leave();
+            connection.abort();
+            slots.leave(this); // again, in case it was closed before the handshake began
+            unregister();
         }
     }
 
     private void serve(ConnectionHandler handler) {
         connection.receive(handler);
-        leave(); // first, so that the handler can rely on the connection's slot being free
+        unregister(); // first, so that the handler can rely on the connection's slot being free
         connection.notifyClosed(handler);
     }
 
-    private void leave() {
-        listener.left(connection);
-        if (engine.tls() != null) {
-            engine.tls().left(connection);
+    private void unregister() {
+        listener.unregister(connection);
+        if (context.tls() != null) {
+            context.tls().unregister(connection);
         }
     }
 
     /** @return null if the handshake failed or was rejected */
     private @Nullable Accepted handshakeWithTimeout() throws IOException {
-        Watch.Task deadline = engine.timer().after(engine.options().greetingTimeout(), this::onTimeout);
+        TransportTimer.Task deadline = context.timer().after(context.options().greetingTimeout(), this::onTimeout);
         try {
-            byte[] beginning = socket.getInputStream().readNBytes(ForeignProtocol.BYTES);
-            if (beginning.length < ForeignProtocol.BYTES) {
+            byte[] firstBytes = socket.getInputStream().readNBytes(ForeignProtocol.BYTES);
+            if (firstBytes.length < ForeignProtocol.BYTES) {
                 return null;
             }
-            listener.onFirstBytes(this);
-            InputStream all = new SequenceInputStream(new ByteArrayInputStream(beginning), socket.getInputStream());
-            ForeignProtocol protocol = ForeignProtocol.of(beginning);
-            TlsLayer tls = engine.tls();
+            slots.onFirstBytes(this);
+            InputStream all = new SequenceInputStream(new ByteArrayInputStream(firstBytes), socket.getInputStream());
+            ForeignProtocol protocol = ForeignProtocol.of(firstBytes);
+            TlsLayer tls = context.tls();
             if (tls == null) {
-                return protocol == null ? greet(all) : rejectProtocol(protocol);
+                return protocol == null ? handshake(all) : rejectProtocol(protocol);
             }
             if (protocol == null) {
-                return refuse(new Verdict.Refusal(
+                return reject(new Verdict.Refusal(
                         Verdict.Code.CERTIFICATE,
                         "This member requires TLS: configure certificates with --tls-cert, --tls-key and "
                                 + "--tls-ca, or tls() in Java."));
             }
             return protocol == ForeignProtocol.TLS ? tlsHandshake(tls, all) : rejectProtocol(protocol);
         } catch (WireFormatException e) {
-            engine.rateLimitedLog()
-                    .info(
-                            RateLimitedLog.Topic.FOREIGN_PROTOCOL,
-                            remoteAddress + " sent an invalid handshake: " + e.getMessage());
+            log.info(Topic.FOREIGN_PROTOCOL, remoteAddress + " sent an invalid handshake: " + e.getMessage());
             return null;
         } finally {
             deadline.cancel();
-            listener.greeted(this);
+            slots.leave(this);
         }
     }
 
     private @Nullable Accepted rejectProtocol(ForeignProtocol protocol) throws IOException {
-        engine.rateLimitedLog()
-                .info(
-                        RateLimitedLog.Topic.FOREIGN_PROTOCOL,
-                        protocol.description() + " from " + remoteAddress + ". The connection was closed.");
+        log.info(
+                Topic.FOREIGN_PROTOCOL,
+                protocol.description() + " from " + remoteAddress + ". The connection was closed.");
         respondAndClose(protocol.response());
         return null;
     }
 
     private @Nullable Accepted tlsHandshake(TlsLayer tls, InputStream raw) throws IOException, WireFormatException {
         try {
-            TlsStreams streams = tls.accept(connection, raw, socket.getOutputStream());
-            connection.secure(streams);
-            out = streams.output();
-            return greet(streams.input());
+            tlsStreams = tls.accept(connection, raw, socket.getOutputStream());
+            out = tlsStreams.output();
+            return handshake(tlsStreams.input());
         } catch (SSLException e) {
-            engine.rateLimitedLog()
-                    .info(
-                            RateLimitedLog.Topic.UNTRUSTED,
-                            remoteAddress + " failed the TLS handshake: " + TlsErrors.describe(e) + ".");
+            log.info(Topic.UNTRUSTED, remoteAddress + " failed the TLS handshake: " + TlsErrors.describe(e) + ".");
             closeAfterResponse(); // lets the peer read the TLS alert
             return null;
         }
     }
 
     /** @return null if the handshake was rejected */
-    private @Nullable Accepted greet(InputStream stream) throws IOException, WireFormatException {
+    private @Nullable Accepted handshake(InputStream stream) throws IOException, WireFormatException {
         FrameInput in = new FrameInput(stream, FrameBound.GREETING_BYTES);
         byte[] magic = Handshake.magic();
         if (!Arrays.equals(in.bytes(magic.length), magic)) {
@@ -193,28 +200,27 @@ final class IncomingConnection implements HandshakeSlots.Pending {
             return null;
         }
         Hello hello = Handshake.decodeHello(frame);
-        Verdict verdict = answer(hello);
-        if (verdict instanceof Verdict.Refusal refusal) {
-            return refuse(refusal);
+        Verdict verdict = decide(hello);
+        if (verdict instanceof Verdict.Refusal rejection) {
+            return reject(rejection);
         }
         out.write(Handshake.encode(verdict));
         return new Accepted(hello, in);
     }
 
-    private Verdict answer(Hello hello) {
-        Verdict.Refusal distrust = engine.tls() == null ? null : engine.tls().refuse(connection, hello);
-        if (distrust != null) {
-            return distrust;
+    private Verdict decide(Hello hello) {
+        Verdict.Refusal untrusted = context.tls() == null ? null : context.tls().checkIdentity(connection, hello);
+        if (untrusted != null) {
+            return untrusted;
         }
         return listener.admit(connection, hello.isOfMember())
-                ? Handshake.answer(hello, acceptor)
+                ? Handshake.respond(hello, acceptor)
                 : new Verdict.Refusal(Verdict.Code.BUSY, listener.fullMessage());
     }
 
-    private @Nullable Accepted refuse(Verdict.Refusal refusal) throws IOException {
-        engine.rateLimitedLog()
-                .info(RateLimitedLog.Topic.REFUSED, remoteAddress + " was rejected: " + refusal.reason());
-        respondAndClose(Handshake.encode(refusal));
+    private @Nullable Accepted reject(Verdict.Refusal rejection) throws IOException {
+        log.info(Topic.REJECTED, remoteAddress + " was rejected: " + rejection.reason());
+        respondAndClose(Handshake.encode(rejection));
         return null;
     }
 
@@ -230,7 +236,7 @@ final class IncomingConnection implements HandshakeSlots.Pending {
      * discard the final response.
      */
     private void closeAfterResponse() throws IOException {
-        Watch.Task deadline = engine.timer().after(engine.options().closeTimeout(), connection::endClosedHere);
+        TransportTimer.Task deadline = context.timer().after(context.options().closeTimeout(), connection::abort);
         try {
             socket.shutdownOutput();
             socket.getInputStream().transferTo(OutputStream.nullOutputStream());

@@ -23,21 +23,22 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Connects, performs the handshake and serves the connection. It runs on its own thread, which becomes the reader. */
 final class OutgoingConnection {
-    private final Engine engine;
+    private final TransportContext context;
     private final String address;
     private final Hello hello;
     private final ConnectionHandler handler;
     private final TcpConnection connection;
 
-    OutgoingConnection(Engine engine, String address, Hello hello, ConnectionHandler handler) {
-        this.engine = engine;
+    OutgoingConnection(TransportContext context, String address, Hello hello, ConnectionHandler handler) {
+        this.context = context;
         this.address = address;
         this.hello = hello;
         this.handler = handler;
-        this.connection = new TcpConnection(engine, address);
+        this.connection = new TcpConnection(context, address);
     }
 
     TcpConnection connection() {
@@ -47,55 +48,56 @@ final class OutgoingConnection {
     /** Runs until the connection ends, then notifies the handler. */
     void run() {
         try {
-            greet(dial());
-        } catch (UnreachableException e) {
-            connection.end(CloseReason.Kind.UNREACHABLE, e.getMessage());
+            Socket socket = dial();
+            if (socket != null) {
+                handshake(socket);
+            }
         } catch (WireFormatException e) {
             connection.end(
                     CloseReason.Kind.PROTOCOL,
                     "The server at " + address + " is not a Pando member. " + e.getMessage());
         } catch (SSLException e) {
-            connection.end(CloseReason.refused(new Verdict.Refusal(
-                    Verdict.Code.CERTIFICATE,
-                    "The TLS handshake with " + address + " failed: " + TlsErrors.describe(e) + ".")));
+            onTlsFailure(TlsErrors.describe(e));
         } catch (TlsStreams.PlainTextException e) {
-            connection.end(CloseReason.refused(new Verdict.Refusal(
-                    Verdict.Code.CERTIFICATE,
-                    "The TLS handshake with " + address + " failed: " + e.getMessage() + ".")));
+            onTlsFailure(e.getMessage());
         } catch (IOException e) {
             connection.lost(e);
         } catch (RuntimeException | Error e) {
             connection.failed(e);
         } finally {
-            if (engine.tls() != null) {
-                engine.tls().left(connection);
+            if (context.tls() != null) {
+                context.tls().unregister(connection);
             }
             connection.notifyClosed(handler);
         }
     }
 
-    /** Thrown when no connection can be made. The message names the address and what to check. */
-    private static final class UnreachableException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private UnreachableException(String message) {
-            super(message);
-        }
-
-        @Override
-        public String getMessage() {
-            return String.valueOf(super.getMessage());
-        }
+    private void onTlsFailure(@Nullable String cause) {
+        String reason = "The TLS handshake with " + address + " failed: " + cause + ".";
+        connection.end(CloseReason.refused(new Verdict.Refusal(Verdict.Code.CERTIFICATE, reason)));
     }
 
-    /** Tries each IP address of the host, sharing the connect timeout among them. */
-    private Socket dial() throws UnreachableException, IOException {
-        long deadline = System.nanoTime() + engine.options().connectTimeout().toNanos();
-        Address target = target();
-        List<InetAddress> hosts = resolve(target);
+    /**
+     * Tries each IP address of the host, sharing the connect timeout among them.
+     *
+     * @return null if the peer is unreachable; the connection has then ended
+     */
+    private @Nullable Socket dial() throws IOException {
+        long deadline = System.nanoTime() + context.options().connectTimeout().toNanos();
+        Address target;
+        List<InetAddress> hosts;
+        try {
+            target = Address.parse(address);
+            if (target.port() == 0) {
+                return unreachable("The address '" + address + "' has port 0, which is valid only for listening.");
+            }
+            hosts = target.resolve();
+        } catch (IllegalArgumentException | UnknownHostException e) {
+            return unreachable(String.valueOf(e.getMessage()));
+        }
         String problem = "";
         for (int i = 0; i < hosts.size(); i++) {
-            Socket socket = engine.sockets().unconnected();
+            Socket socket = context.sockets().unconnected();
             connection.attach(socket);
             long shareMs = (deadline - System.nanoTime()) / 1_000_000 / (hosts.size() - i);
             try {
@@ -104,50 +106,33 @@ final class OutgoingConnection {
                 return socket;
             } catch (SocketTimeoutException e) {
                 problem = "no response within "
-                        + engine.options().connectTimeout().toMillis() + " ms";
+                        + context.options().connectTimeout().toMillis() + " ms";
                 socket.close();
             } catch (IOException e) {
                 problem = String.valueOf(e.getMessage());
                 socket.close();
             }
         }
-        throw new UnreachableException(
-                "Can't connect to " + address + " (" + problem + "): is the member running there?");
+        return unreachable("Can't connect to " + address + " (" + problem + "): is the member running there?");
     }
 
-    private Address target() throws UnreachableException {
-        try {
-            Address target = Address.parse(address);
-            if (target.port() == 0) {
-                throw new UnreachableException(
-                        "The address '" + address + "' has port 0, which is valid only for listening.");
-            }
-            return target;
-        } catch (IllegalArgumentException e) {
-            throw new UnreachableException(String.valueOf(e.getMessage()));
-        }
+    private @Nullable Socket unreachable(String detail) {
+        connection.end(CloseReason.Kind.UNREACHABLE, detail);
+        return null;
     }
 
-    private static List<InetAddress> resolve(Address target) throws UnreachableException {
-        try {
-            return target.resolve();
-        } catch (UnknownHostException e) {
-            throw new UnreachableException(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private void greet(Socket socket) throws IOException, WireFormatException {
+    private void handshake(Socket socket) throws IOException, WireFormatException {
         FrameInput in;
         Verdict verdict;
-        Watch.Task deadline = engine.timer().after(engine.options().greetingTimeout(), this::onTimeout);
+        TlsStreams tls = null;
+        TransportTimer.Task deadline = context.timer().after(context.options().greetingTimeout(), this::onTimeout);
         try {
             InputStream input = socket.getInputStream();
             OutputStream output = socket.getOutputStream();
-            if (engine.tls() != null) {
-                TlsStreams streams = engine.tls().dial(connection, Address.parse(address), input, output);
-                connection.secure(streams);
-                input = streams.input();
-                output = streams.output();
+            if (context.tls() != null) {
+                tls = context.tls().dial(connection, Address.parse(address), input, output);
+                input = tls.input();
+                output = tls.output();
             }
             in = new FrameInput(input, FrameBound.GREETING_BYTES);
             output.write(Handshake.encode(hello));
@@ -159,8 +144,8 @@ final class OutgoingConnection {
             checkIdentity(welcome.member());
             // Members agree on the limit; a client has none of its own and uses the member's.
             int maxEntryBytes =
-                    Math.max(welcome.maxEntryBytes(), engine.options().maxEntryBytes());
-            connection.open(in, FrameBound.open(maxEntryBytes));
+                    Math.max(welcome.maxEntryBytes(), context.options().maxEntryBytes());
+            connection.open(socket, tls, in, FrameBound.open(maxEntryBytes));
             handler.opened(connection, welcome);
             connection.receive(handler);
         } else {
@@ -170,7 +155,7 @@ final class OutgoingConnection {
 
     /** Checks the member id in the peer's certificate, if it contains one. */
     private void checkIdentity(MemberId member) throws SSLException {
-        if (engine.tls() != null && !engine.tls().isMember(connection, member)) {
+        if (context.tls() != null && !context.tls().isMember(connection, member)) {
             throw new SSLException("the peer's certificate belongs to a member other than " + member);
         }
     }
@@ -191,6 +176,6 @@ final class OutgoingConnection {
         connection.end(
                 CloseReason.Kind.UNREACHABLE,
                 address + " accepted the connection, but did not respond within "
-                        + engine.options().greetingTimeout().toMillis() + " ms: is it stopped, or overloaded?");
+                        + context.options().greetingTimeout().toMillis() + " ms: is it stopped, or overloaded?");
     }
 }

@@ -9,22 +9,22 @@ import org.slf4j.LoggerFactory;
 /** A rate-limited log for events that remote peers can cause, so that flooding the port cannot flood the log. */
 final class RateLimitedLog {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
-    private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
-    private static final long LONGEST_PAUSE_NANOS = Duration.ofHours(1).toNanos();
+    private static final long MIN_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long MAX_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
 
     private final Map<Topic, Logged> logged = new ConcurrentHashMap<>();
     private final Map<Topic, Integer> suppressed = new ConcurrentHashMap<>();
 
     /** When a topic was last logged, and the interval before it may be logged again. */
-    private record Logged(long nanos, long pauseNanos) {
+    private record Logged(long nanos, long intervalNanos) {
         boolean isOver(long now) {
-            return now - nanos >= pauseNanos;
+            return now - nanos >= intervalNanos;
         }
 
         /** Doubles the interval if the events have continued, and resets it otherwise. */
-        Logged again(long now) {
-            boolean hasEnded = now - nanos >= 4 * pauseNanos;
-            return new Logged(now, hasEnded ? FIRST_PAUSE_NANOS : Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS));
+        Logged next(long now) {
+            boolean hasEnded = now - nanos >= 4 * intervalNanos;
+            return new Logged(now, hasEnded ? MIN_INTERVAL_NANOS : Math.min(2 * intervalNanos, MAX_INTERVAL_NANOS));
         }
     }
 
@@ -33,11 +33,11 @@ final class RateLimitedLog {
         /** A peer used another protocol or sent an invalid handshake. */
         FOREIGN_PROTOCOL,
         /** A handshake timed out or was evicted by newer ones. */
-        SILENT,
+        INCOMPLETE_HANDSHAKE,
         /** A certificate was missing or untrusted. */
         UNTRUSTED,
         /** A handshake was rejected. */
-        REFUSED,
+        REJECTED,
         /** An open connection broke the protocol. */
         PROTOCOL,
         /** A connection could not be accepted. */
@@ -51,11 +51,11 @@ final class RateLimitedLog {
             LOG.debug("{}", message);
             return;
         }
-        Integer left = suppressed.remove(topic);
-        if (left == null) {
+        Integer count = suppressed.remove(topic);
+        if (count == null) {
             LOG.info("{}", message);
         } else {
-            LOG.info("{} ({} similar messages were suppressed.)", message, left);
+            LOG.info("{} ({} similar messages were suppressed.)", message, count);
         }
     }
 
@@ -63,9 +63,9 @@ final class RateLimitedLog {
     boolean isDue(Topic topic, long now) {
         Logged next = logged.compute(topic, (t, last) -> {
             if (last == null) {
-                return new Logged(now, FIRST_PAUSE_NANOS);
+                return new Logged(now, MIN_INTERVAL_NANOS);
             }
-            return last.isOver(now) ? last.again(now) : last;
+            return last.isOver(now) ? last.next(now) : last;
         });
         return next.nanos == now;
     }

@@ -25,7 +25,7 @@ final class SendQueue {
 
     private final long maxBytes;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition filled = lock.newCondition();
+    private final Condition hasWork = lock.newCondition();
 
     // The fields below are guarded by the lock.
     private Queue<Item> items = new ArrayDeque<>();
@@ -33,13 +33,13 @@ final class SendQueue {
     /** Swapped with {@link #items} when a consumer takes them. */
     private Queue<Item> spare = new ArrayDeque<>();
 
-    private boolean writerWaits;
+    private boolean isWriterWaiting;
 
     /** Whether a consumer has taken items and is not done yet. */
     private boolean taken;
 
     /** Whether the last consumer left bytes unwritten. */
-    private boolean left;
+    private boolean hasUnwrittenBytes;
 
     private boolean finished;
     private boolean aborted;
@@ -93,9 +93,9 @@ final class SendQueue {
     }
 
     private void wake() {
-        if (writerWaits && !taken) {
-            writerWaits = false;
-            filled.signal();
+        if (isWriterWaiting && !taken) {
+            isWriterWaiting = false;
+            hasWork.signal();
         }
     }
 
@@ -107,30 +107,30 @@ final class SendQueue {
     @Nullable Queue<Item> take() {
         lock.lock();
         try {
-            while (taken || (items.isEmpty() && !left && !finished)) {
-                writerWaits = true;
-                filled.awaitUninterruptibly();
+            while (taken || (items.isEmpty() && !hasUnwrittenBytes && !finished)) {
+                isWriterWaiting = true;
+                hasWork.awaitUninterruptibly();
             }
-            writerWaits = false;
-            return items.isEmpty() && !left ? null : takeAll();
+            isWriterWaiting = false;
+            return items.isEmpty() && !hasUnwrittenBytes ? null : takeAll();
         } finally {
             lock.unlock();
         }
     }
 
     /**
-     * Takes all queued items if they total at most {@code most} bytes and no other consumer is active. Otherwise leaves
+     * Takes all queued items if they total at most {@code limitBytes} and no other consumer is active. Otherwise leaves
      * them to the writer.
      *
      * @return null if the caller has nothing to write
      */
-    @Nullable Queue<Item> takeIfSmall(long most) {
+    @Nullable Queue<Item> takeIfSmall(long limitBytes) {
         lock.lock();
         try {
             if (taken || items.isEmpty()) {
                 return null;
             }
-            if (left || finished || queuedBytes > most) {
+            if (hasUnwrittenBytes || finished || queuedBytes > limitBytes) {
                 wake();
                 return null;
             }
@@ -142,7 +142,7 @@ final class SendQueue {
 
     private Queue<Item> takeAll() {
         taken = true;
-        left = false;
+        hasUnwrittenBytes = false;
         Queue<Item> all = items;
         items = spare;
         spare = all;
@@ -162,14 +162,14 @@ final class SendQueue {
     /**
      * Reports that the consumer has emptied the items it took.
      *
-     * @param isLeft whether some bytes remain unwritten, which the writer then sends
+     * @param hasLeftover whether some bytes remain unwritten, which the writer then sends
      */
-    void done(boolean isLeft) {
+    void done(boolean hasLeftover) {
         lock.lock();
         try {
             taken = false;
-            left = isLeft && !aborted;
-            if (left || !items.isEmpty() || finished) {
+            hasUnwrittenBytes = hasLeftover && !aborted;
+            if (hasUnwrittenBytes || !items.isEmpty() || finished) {
                 wake();
             }
         } finally {
@@ -194,7 +194,7 @@ final class SendQueue {
         try {
             finished = true;
             aborted = true;
-            left = false;
+            hasUnwrittenBytes = false;
             items.clear();
             queuedBytes = 0;
             wake();

@@ -40,7 +40,7 @@ class Sockets {
      */
     ServerSocket listen(Address address) throws IOException {
         InetAddress host = address.resolve().get(0);
-        if (!isOfThisMachine(host)) {
+        if (!isLocal(host)) {
             throw new IOException("Can't listen on " + address + ": " + host.getHostAddress()
                     + " is not an address of this host. Listen on a local address, or on 0.0.0.0 for all of"
                     + " them, and advertise the address that others connect to.");
@@ -51,23 +51,23 @@ class Sockets {
             return server;
         } catch (IOException e) {
             server.close();
-            throw clear(address, e);
+            throw explain(address, e);
         }
     }
 
-    private static boolean isOfThisMachine(InetAddress host) throws SocketException {
+    private static boolean isLocal(InetAddress host) throws SocketException {
         return host.isAnyLocalAddress() || host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null;
     }
 
-    private static IOException clear(Address address, IOException e) {
+    private static IOException explain(Address address, IOException e) {
         String cause = String.valueOf(e.getMessage());
-        boolean taken = e instanceof BindException && cause.contains("in use");
-        if (!taken) {
+        boolean isInUse = e instanceof BindException && cause.contains("in use");
+        if (!isInUse) {
             return new IOException("Can't listen on " + address + ": " + cause + ". Choose another port.", e);
         }
-        BindException clear = new BindException("Can't listen on " + address + ": port " + address.port()
+        BindException explained = new BindException("Can't listen on " + address + ": port " + address.port()
                 + " is in use by another program. Stop that program or choose another port.");
-        clear.initCause(e);
-        return clear;
+        explained.initCause(e);
+        return explained;
     }
 }

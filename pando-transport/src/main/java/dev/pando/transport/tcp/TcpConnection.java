@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
 final class TcpConnection implements Connection {
     private static final Logger LOG = LoggerFactory.getLogger(TcpConnection.class);
     private static final int READ_BUFFER_BYTES = 128 << 10;
+    private static final CloseReason CLOSED_LOCALLY =
+            new CloseReason(CloseReason.Kind.CLOSED_HERE, "The connection was closed locally.");
 
     /** The connection's state, which only advances in this order. */
     private enum State {
@@ -44,10 +46,10 @@ final class TcpConnection implements Connection {
             FrameInput in,
             int maxFrameBytes,
             ConnectionWriter writer,
-            Watch.Task inspection,
+            TransportTimer.Task livenessCheck,
             @Nullable ChannelStreams streams) {}
 
-    private final Engine engine;
+    private final TransportContext context;
     private final String remoteAddress;
     private final SendQueue queue;
     private final ReentrantLock lock = new ReentrantLock();
@@ -62,13 +64,10 @@ final class TcpConnection implements Connection {
     /** Set before the state becomes OPEN, and never again. */
     private volatile @Nullable Open open;
 
-    /** Null without TLS. Set by the reader before it opens. */
-    private @Nullable TlsStreams tls;
-
-    TcpConnection(Engine engine, String remoteAddress) {
-        this.engine = engine;
+    TcpConnection(TransportContext context, String remoteAddress) {
+        this.context = context;
         this.remoteAddress = remoteAddress;
-        this.queue = new SendQueue(engine.options().sendQueueBytes());
+        this.queue = new SendQueue(context.options().sendQueueBytes());
     }
 
     /**
@@ -90,55 +89,42 @@ final class TcpConnection implements Connection {
         throw new IOException("it was closed locally");
     }
 
-    /** Switches to TLS streams whose handshake is complete. Reader thread only, before {@link #open}. */
-    void secure(TlsStreams streams) {
-        tls = streams;
-    }
-
     /**
      * Opens the connection for packets after the handshake.
      *
+     * @param attached the socket that was last {@linkplain #attach attached}
+     * @param tls the streams of a completed TLS handshake, or null without TLS
      * @param maxFrameBytes the longest frame to receive or send
      * @throws IOException if the connection has ended meanwhile
      */
-    void open(FrameInput in, int maxFrameBytes) throws IOException {
-        Socket attached;
-        lock.lock();
-        try {
-            attached = socket;
-        } finally {
-            lock.unlock();
-        }
-        if (attached == null) {
-            throw new IllegalStateException("A connection can't open without a socket.");
-        }
+    void open(Socket attached, @Nullable TlsStreams tls, FrameInput in, int maxFrameBytes) throws IOException {
         SocketChannel channel = attached.getChannel();
         ChannelStreams streams = channel == null ? null : new ChannelStreams(channel);
         InputStream input = streams == null ? attached.getInputStream() : streams.input();
         OutputStream output = streams == null ? attached.getOutputStream() : streams.output();
-        TlsStreams secured = tls;
-        if (secured != null) {
-            secured.switchTo(input, output);
-            input = secured.input();
-            output = secured.output();
+
+        if (tls != null) {
+            tls.switchTo(input, output);
+            input = tls.input();
+            output = tls.output();
         }
         in.switchTo(input, READ_BUFFER_BYTES);
         ConnectionWriter writer = new ConnectionWriter(queue, output);
-        Duration interval = engine.options().keepaliveInterval().dividedBy(2);
-        Watch.Task inspection = engine.timer().every(interval, this::inspect);
-        open = new Open(in, maxFrameBytes, writer, inspection, streams);
-        engine.threads().start("pando-write " + remoteAddress, () -> write(writer, attached, secured));
+        Duration interval = context.options().keepaliveInterval().dividedBy(2);
+        TransportTimer.Task livenessCheck = context.timer().every(interval, this::checkLiveness);
+        open = new Open(in, maxFrameBytes, writer, livenessCheck, streams);
+        context.threads().start("pando-write " + remoteAddress, () -> write(writer, attached, tls));
         lock.lock();
         try {
             if (state == State.OPENING) {
                 state = State.OPEN;
-                engine.traffic().opened();
+                context.traffic().opened();
                 return;
             }
         } finally {
             lock.unlock();
         }
-        inspection.cancel();
+        livenessCheck.cancel();
         close(attached, streams);
         throw new IOException("it was closed locally");
     }
@@ -152,7 +138,7 @@ final class TcpConnection implements Connection {
         try {
             byte[] frame;
             while ((frame = opened.in.frame(opened.maxFrameBytes)) != null) {
-                engine.traffic().received(FrameCodec.LENGTH_BYTES + frame.length);
+                context.traffic().received(FrameCodec.LENGTH_BYTES + frame.length);
                 FrameCodec.Frame decoded = FrameCodec.decode(frame);
                 Packet packet = decoded.packet();
                 if (packet != null && state == State.OPEN) {
@@ -162,7 +148,7 @@ final class TcpConnection implements Connection {
             end(CloseReason.Kind.LOST, remoteAddress + " closed the connection.");
         } catch (WireFormatException e) {
             String detail = "Data from " + remoteAddress + " violates the protocol. " + e.getMessage();
-            engine.rateLimitedLog().info(RateLimitedLog.Topic.PROTOCOL, detail + " The connection was closed.");
+            context.rateLimitedLog().info(RateLimitedLog.Topic.PROTOCOL, detail + " The connection was closed.");
             end(CloseReason.Kind.PROTOCOL, detail);
         } catch (IOException e) {
             lost(e);
@@ -186,11 +172,11 @@ final class TcpConnection implements Connection {
         }
     }
 
-    private void write(ConnectionWriter writer, Socket attached, @Nullable TlsStreams secured) {
+    private void write(ConnectionWriter writer, Socket attached, @Nullable TlsStreams tls) {
         try {
             writer.run();
-            if (secured != null) {
-                secured.finish();
+            if (tls != null) {
+                tls.finish();
             }
             attached.shutdownOutput(); // the peer reads everything, sees the end of the stream, and closes
         } catch (IOException e) {
@@ -201,23 +187,23 @@ final class TcpConnection implements Connection {
     }
 
     /** Sends a keepalive on an idle connection and closes an unresponsive one. Runs on the timer thread. */
-    private void inspect() {
+    private void checkLiveness() {
         Open opened = open;
         if (opened == null) {
             return;
         }
-        Duration timeout = engine.options().peerTimeout();
+        Duration timeout = context.options().peerTimeout();
         if (opened.in.waitingNanos() > timeout.toNanos()) {
             end(
                     CloseReason.Kind.LOST,
                     "No data was received from " + remoteAddress + " for " + timeout.toMillis() + " ms.");
-        } else if (opened.writer.stuckNanos() > timeout.toNanos()) {
+        } else if (opened.writer.blockedNanos() > timeout.toNanos()) {
             end(
                     CloseReason.Kind.LOST,
                     remoteAddress + " read nothing for " + timeout.toMillis() + " ms, with " + queue.queuedBytes()
                             + " bytes waiting.");
         } else if (opened.writer.idleNanos()
-                > engine.options().keepaliveInterval().dividedBy(2).toNanos()) {
+                > context.options().keepaliveInterval().dividedBy(2).toNanos()) {
             queue.offerKeepalive();
         }
     }
@@ -236,7 +222,7 @@ final class TcpConnection implements Connection {
     }
 
     /** Ends the connection immediately. Thread-safe and idempotent. */
-    void end(CloseReason why) {
+    void end(CloseReason cause) {
         Socket attached;
         lock.lock();
         try {
@@ -244,11 +230,11 @@ final class TcpConnection implements Connection {
                 return;
             }
             if (state != State.OPENING) {
-                engine.traffic().ended();
+                context.traffic().ended();
             }
             state = State.ENDED;
             if (reason == null) {
-                reason = why;
+                reason = cause;
             }
             attached = socket;
         } finally {
@@ -257,7 +243,7 @@ final class TcpConnection implements Connection {
         queue.abort();
         Open opened = open;
         if (opened != null) {
-            opened.inspection.cancel();
+            opened.livenessCheck.cancel();
         }
         if (attached != null) {
             close(attached, opened == null ? null : opened.streams);
@@ -304,7 +290,7 @@ final class TcpConnection implements Connection {
         }
         boolean isQueued = queue.offer(group, packet, bytes);
         if (isQueued) {
-            engine.traffic().sent(bytes);
+            context.traffic().sent(bytes);
         }
         return isQueued;
     }
@@ -345,21 +331,22 @@ final class TcpConnection implements Connection {
             }
             if (wasOpen) {
                 state = State.CLOSING;
-                reason = new CloseReason(CloseReason.Kind.CLOSED_HERE, "The connection was closed locally.");
+                reason = CLOSED_LOCALLY;
             }
         } finally {
             lock.unlock();
         }
         if (wasOpen) {
             queue.finish();
-            engine.timer().after(engine.options().closeTimeout(), this::endClosedHere);
+            context.timer().after(context.options().closeTimeout(), this::abort);
         } else {
-            endClosedHere();
+            abort();
         }
     }
 
-    void endClosedHere() {
-        end(CloseReason.Kind.CLOSED_HERE, "The connection was closed locally.");
+    /** Ends the connection immediately as closed locally, without sending what is queued. */
+    void abort() {
+        end(CLOSED_LOCALLY);
     }
 
     @Override

@@ -22,7 +22,7 @@ final class TcpListener implements Transport.Listening {
     /** Extra connections reserved for members, beyond the limit that clients can exhaust. */
     private static final int MEMBER_RESERVE = 64;
 
-    private final Engine engine;
+    private final TransportContext context;
     private final ServerSocket server;
     private final Transport.Acceptor acceptor;
     private final HandshakeSlots slots;
@@ -33,11 +33,11 @@ final class TcpListener implements Transport.Listening {
     /** The admitted connections, in the handshake or open. Guarded by the lock. */
     private final Set<TcpConnection> connections = new LinkedHashSet<>();
 
-    TcpListener(Engine engine, ServerSocket server, Transport.Acceptor acceptor) {
-        this.engine = engine;
+    TcpListener(TransportContext context, ServerSocket server, Transport.Acceptor acceptor) {
+        this.context = context;
         this.server = server;
         this.acceptor = acceptor;
-        this.slots = new HandshakeSlots(engine.options().maxGreeting());
+        this.slots = new HandshakeSlots(context.options().maxGreeting());
     }
 
     /** Accepts connections until closed. Errors do not end the loop; a growing back-off keeps it from spinning. */
@@ -59,12 +59,12 @@ final class TcpListener implements Transport.Listening {
                 if (isClosed()) {
                     return;
                 }
-                engine.rateLimitedLog()
+                context.rateLimitedLog()
                         .info(
                                 RateLimitedLog.Topic.ACCEPT,
                                 "A connection to port " + port() + " could not be accepted: " + e
                                         + ". Check the limit on open files.");
-                pause(backoffMs);
+                backOff(backoffMs);
                 backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
             }
         }
@@ -74,7 +74,7 @@ final class TcpListener implements Transport.Listening {
         IncomingConnection incoming;
         try {
             Sockets.tune(socket);
-            incoming = new IncomingConnection(engine, this, acceptor, socket);
+            incoming = new IncomingConnection(context, this, slots, acceptor, socket);
         } catch (IOException e) { // the peer has already disconnected, which is no reason to back off
             LOG.debug("A connection to port {} was already closed when it was accepted.", port(), e);
             socket.close();
@@ -82,7 +82,7 @@ final class TcpListener implements Transport.Listening {
         }
         slots.enter(incoming);
         try {
-            engine.threads().start("pando-read " + incoming.remoteAddress(), incoming::run);
+            context.threads().start("pando-read " + incoming.remoteAddress(), incoming::run);
         } catch (RuntimeException | Error e) {
             slots.leave(incoming);
             socket.close();
@@ -93,11 +93,9 @@ final class TcpListener implements Transport.Listening {
         }
     }
 
-    private void pause(long ms) {
+    private void backOff(long ms) {
         try {
-            if (closed.await(ms, TimeUnit.MILLISECONDS)) {
-                return;
-            }
+            boolean unused = closed.await(ms, TimeUnit.MILLISECONDS); // the caller checks whether it is closed
         } catch (InterruptedException e) {
             // Only the thread factory's owner can have interrupted it, and only close() ends this thread.
             LOG.debug("The accept thread was interrupted and keeps running.", e);
@@ -105,14 +103,14 @@ final class TcpListener implements Transport.Listening {
     }
 
     /**
-     * Reserves capacity for a connection until {@link #left} is called, or returns false at the limit. Members have
-     * extra capacity that clients cannot use.
+     * Reserves capacity for a connection until {@link #unregister} is called, or returns false at the limit. Members
+     * have extra capacity that clients cannot use.
      */
     boolean admit(TcpConnection connection, boolean isMember) {
-        int most = engine.options().maxConnections() + (isMember ? MEMBER_RESERVE : 0);
+        int limit = context.options().maxConnections() + (isMember ? MEMBER_RESERVE : 0);
         lock.lock();
         try {
-            if (isClosed() || connections.size() >= most) {
+            if (isClosed() || connections.size() >= limit) {
                 return false;
             }
             connections.add(connection);
@@ -125,19 +123,11 @@ final class TcpListener implements Transport.Listening {
     String fullMessage() {
         return isClosed()
                 ? "This member is closing."
-                : "This member has " + engine.options().maxConnections()
+                : "This member has " + context.options().maxConnections()
                         + " connections, which is its limit: close some, or raise maxConnections.";
     }
 
-    void onFirstBytes(IncomingConnection incoming) {
-        slots.onFirstBytes(incoming);
-    }
-
-    void greeted(IncomingConnection incoming) {
-        slots.leave(incoming);
-    }
-
-    void left(TcpConnection connection) {
+    void unregister(TcpConnection connection) {
         lock.lock();
         try {
             connections.remove(connection);
@@ -194,7 +184,7 @@ final class TcpListener implements Transport.Listening {
     }
 
     /** Ends all connections without waiting for anything. */
-    void end() {
-        connections().forEach(TcpConnection::endClosedHere);
+    void abortAll() {
+        connections().forEach(TcpConnection::abort);
     }
 }

@@ -149,13 +149,13 @@ public final class TcpOptions {
 
         /** See {@link TcpOptions#connectTimeout}. */
         public Builder connectTimeout(Duration timeout) {
-            this.connectTimeout = time("connectTimeout", timeout);
+            this.connectTimeout = checkDuration("connectTimeout", timeout);
             return this;
         }
 
         /** See {@link TcpOptions#greetingTimeout}. */
         public Builder greetingTimeout(Duration timeout) {
-            this.greetingTimeout = time("greetingTimeout", timeout);
+            this.greetingTimeout = checkDuration("greetingTimeout", timeout);
             return this;
         }
 
@@ -182,19 +182,19 @@ public final class TcpOptions {
 
         /** See {@link TcpOptions#keepaliveInterval}. */
         public Builder keepaliveInterval(Duration interval) {
-            this.keepaliveInterval = time("keepaliveInterval", interval);
+            this.keepaliveInterval = checkDuration("keepaliveInterval", interval);
             return this;
         }
 
         /** See {@link TcpOptions#peerTimeout}. */
         public Builder peerTimeout(Duration timeout) {
-            this.peerTimeout = time("peerTimeout", timeout);
+            this.peerTimeout = checkDuration("peerTimeout", timeout);
             return this;
         }
 
         /** See {@link TcpOptions#closeTimeout}. */
         public Builder closeTimeout(Duration timeout) {
-            this.closeTimeout = time("closeTimeout", timeout);
+            this.closeTimeout = checkDuration("closeTimeout", timeout);
             return this;
         }
 
@@ -219,9 +219,9 @@ public final class TcpOptions {
             return new TcpOptions(copy());
         }
 
-        private static Duration time(String name, Duration value) {
-            boolean fits = value.toMillis() >= 1 && value.compareTo(Duration.ofDays(1)) <= 0;
-            require(fits, name + " must be 1 ms to 1 day, not " + value + ".");
+        private static Duration checkDuration(String name, Duration value) {
+            boolean isInRange = value.toMillis() >= 1 && value.compareTo(Duration.ofDays(1)) <= 0;
+            require(isInRange, name + " must be 1 ms to 1 day, not " + value + ".");
             return value;
         }
 

@@ -29,7 +29,7 @@ public final class TcpTransport implements Transport {
     /** How long to wait for threads to end after their sockets are closed. */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(1);
 
-    private final Engine engine;
+    private final TransportContext context;
     private final ReentrantLock lock = new ReentrantLock();
 
     // The fields below are guarded by the lock.
@@ -43,20 +43,20 @@ public final class TcpTransport implements Transport {
     }
 
     TcpTransport(TcpOptions options, Sockets sockets) {
-        this.engine = Engine.of(options, sockets);
+        this.context = TransportContext.of(options, sockets);
     }
 
     @Override
     public Listening listen(String address, Acceptor acceptor) throws IOException {
-        ServerSocket server = engine.sockets().listen(Address.parse(address));
-        TcpListener listener = new TcpListener(engine, server, acceptor);
+        ServerSocket server = context.sockets().listen(Address.parse(address));
+        TcpListener listener = new TcpListener(context, server, acceptor);
         lock.lock();
         try {
             if (closed) {
                 server.close();
                 throw new IOException("Can't listen on " + address + ": the transport is closed.");
             }
-            engine.threads().start("pando-accept " + server.getLocalPort(), listener::run);
+            context.threads().start("pando-accept " + server.getLocalPort(), listener::run);
             listeners.removeIf(TcpListener::isDone);
             listeners.add(listener);
         } catch (Error e) { // no thread could be started
@@ -70,12 +70,12 @@ public final class TcpTransport implements Transport {
 
     @Override
     public Connection connect(String address, Hello hello, ConnectionHandler handler) {
-        OutgoingConnection connecting = new OutgoingConnection(engine, address, hello, handler);
+        OutgoingConnection connecting = new OutgoingConnection(context, address, hello, handler);
         TcpConnection connection = connecting.connection();
         lock.lock();
         try {
             if (closed) {
-                connection.endClosedHere();
+                connection.abort();
             } else {
                 outgoing.add(connection);
             }
@@ -83,11 +83,11 @@ public final class TcpTransport implements Transport {
             lock.unlock();
         }
         try {
-            engine.threads().start("pando-read " + address, () -> run(connecting));
+            context.threads().start("pando-read " + address, () -> run(connecting));
         } catch (Error e) { // no thread could be started, so the timer thread notifies the handler
             connection.failed(e);
             forget(connection);
-            engine.timer().after(Duration.ZERO, () -> connection.notifyClosed(handler));
+            context.timer().after(Duration.ZERO, () -> connection.notifyClosed(handler));
         }
         return connection;
     }
@@ -111,7 +111,7 @@ public final class TcpTransport implements Transport {
 
     @Override
     public Traffic traffic() {
-        return engine.traffic().soFar();
+        return context.traffic().totals();
     }
 
     /**
@@ -133,13 +133,13 @@ public final class TcpTransport implements Transport {
         }
         closingListeners.forEach(TcpListener::close);
         closingConnections.forEach(TcpConnection::close);
-        boolean haveEnded = engine.threads().awaitEnd(engine.options().closeTimeout());
+        boolean haveEnded = context.threads().awaitEnd(context.options().closeTimeout());
         // Always force the close: the caller may be a connection's own thread, which nothing else would end.
-        closingListeners.forEach(TcpListener::end);
-        closingConnections.forEach(TcpConnection::endClosedHere);
-        if (!haveEnded && !engine.threads().awaitEnd(END_TIMEOUT)) {
+        closingListeners.forEach(TcpListener::abortAll);
+        closingConnections.forEach(TcpConnection::abort);
+        if (!haveEnded && !context.threads().awaitEnd(END_TIMEOUT)) {
             LOG.warn("The transport was closed while a handler had not returned; its thread ends when it does.");
         }
-        engine.timer().end(END_TIMEOUT);
+        context.timer().end(END_TIMEOUT);
     }
 }

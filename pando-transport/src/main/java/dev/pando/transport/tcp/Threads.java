@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadFactory;
 final class Threads {
     private final ThreadFactory factory;
     /** All live threads. Terminated ones are pruned whenever a thread is created. */
-    private final Set<Thread> made = ConcurrentHashMap.newKeySet();
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
     Threads(ThreadFactory factory) {
         this.factory = factory;
@@ -17,24 +17,24 @@ final class Threads {
 
     /** @throws OutOfMemoryError if the system cannot create another thread, as with {@link Thread#start} */
     void start(String name, Runnable task) {
-        Thread thread = make(name, task);
+        Thread thread = create(name, task);
         try {
             thread.start();
         } catch (RuntimeException | Error e) {
-            made.remove(thread);
+            threads.remove(thread);
             throw e;
         }
     }
 
     /** Creates a thread for the caller to start. */
-    Thread make(String name, Runnable task) {
+    Thread create(String name, Runnable task) {
         Thread thread = factory.newThread(task);
         if (thread == null) { // which the interface allows
             throw new IllegalStateException("The configured thread factory returned null for " + name + ".");
         }
         thread.setName(name);
-        made.removeIf(t -> t.getState() == Thread.State.TERMINATED);
-        made.add(thread);
+        threads.removeIf(t -> t.getState() == Thread.State.TERMINATED);
+        threads.add(thread);
         return thread;
     }
 
@@ -45,13 +45,13 @@ final class Threads {
      */
     boolean awaitEnd(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        for (Thread thread : made) {
+        for (Thread thread : threads) {
             if (thread == Thread.currentThread()) {
                 continue;
             }
             try {
-                long leftMs = (deadline - System.nanoTime()) / 1_000_000;
-                thread.join(Math.max(1, leftMs));
+                long remainingMs = (deadline - System.nanoTime()) / 1_000_000;
+                thread.join(Math.max(1, remainingMs));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return false;

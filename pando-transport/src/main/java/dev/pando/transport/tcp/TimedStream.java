@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * An output stream that tracks how long a write has been blocked. Large writes are split into chunks, so that a slow
  * reader is not mistaken for one that has stopped reading.
  */
-final class TimedStream extends OutputStream {
+final class TimedStream extends NonBlockingOutput {
     /** The chunk size, which is also what the JDK passes to one system call. */
     private static final int CHUNK_BYTES = 128 << 10;
 
@@ -31,6 +31,7 @@ final class TimedStream extends OutputStream {
     }
 
     /** Writes without blocking and returns the bytes written; 0 if the stream does not support that. */
+    @Override
     int writeNow(byte[] bytes, int offset, int length) throws IOException {
         if (nonBlocking == null) {
             return 0;
@@ -40,7 +41,7 @@ final class TimedStream extends OutputStream {
         return written;
     }
 
-    /** Returns whether bytes accepted by {@link #writeNow} are still buffered for {@link #flush}. */
+    @Override
     boolean hasBuffered() {
         return nonBlocking != null && nonBlocking.hasBuffered();
     }
@@ -65,11 +66,6 @@ final class TimedStream extends OutputStream {
     /** Returns the time since the last write, or 0 while one is in progress. */
     long idleNanos() {
         return writing ? 0 : System.nanoTime() - sinceNanos;
-    }
-
-    @Override
-    public void write(int value) throws IOException {
-        write(new byte[] {(byte) value}, 0, 1);
     }
 
     @Override

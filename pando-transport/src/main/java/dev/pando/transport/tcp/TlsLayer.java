@@ -4,10 +4,10 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
-import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Verdict;
 import dev.pando.transport.tls.CredentialFiles;
 import dev.pando.transport.tls.Credentials;
+import dev.pando.transport.tls.PeerNames;
 import dev.pando.transport.tls.TlsPeer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,17 +31,13 @@ final class TlsLayer {
     private final Threads threads;
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
-    /** The connections that completed the TLS handshake and have not {@link #left}. */
+    /** The connections that completed the TLS handshake and are not yet unregistered. */
     private final Map<TcpConnection, TlsPeer> peers = new ConcurrentHashMap<>();
 
-    TlsLayer(CredentialFiles files, Threads threads, Watch timer) {
+    TlsLayer(CredentialFiles files, Threads threads, TransportTimer timer) {
         this.files = files;
         this.threads = threads;
         timer.every(files.options().checkInterval(), this::checkInBackground);
-    }
-
-    TlsOptions options() {
-        return files.options();
     }
 
     /**
@@ -69,57 +65,57 @@ final class TlsLayer {
         TlsStreams streams = new TlsStreams(engine, in, out);
         streams.handshake();
         TlsPeer peer = streams.peer();
-        peers.put(
-                connection, peer); // register first: either this thread sees new files, or their loader sees this peer
+        // Register first: either this thread sees new files, or their loader sees this peer.
+        peers.put(connection, peer);
         Credentials now = files.current();
         if (!now.equals(used) && !now.trusts(peer)) {
-            endDistrusted(connection, peer);
+            closeUntrusted(connection, peer);
         }
         return streams;
     }
 
     /** Returns a rejection if the peer's certificate does not permit the identity in its hello, otherwise null. */
-    Verdict.@Nullable Refusal refuse(TcpConnection connection, Hello hello) {
-        TlsPeer peer = peer(connection);
+    Verdict.@Nullable Refusal checkIdentity(TcpConnection connection, Hello hello) {
+        PeerNames names = names(connection);
         if (!hello.isOfMember()) {
             return null;
         }
-        if (!peer.isMember(options().memberMark())) {
+        String memberMark = files.options().memberMark();
+        if (!names.isMember(memberMark)) {
             return new Verdict.Refusal(
                     Verdict.Code.CERTIFICATE,
-                    "Your certificate, for " + peer.names()
+                    "Your certificate, for " + names
                             + ", is a client certificate: a member certificate must have the subject alternative "
-                            + "name "
-                            + options().memberMark() + ".");
+                            + "name " + memberMark + ".");
         }
         MemberId sender = hello.sender();
-        return sender == null || peer.mayBe(sender)
+        return sender == null || names.mayBe(sender)
                 ? null
                 : new Verdict.Refusal(
                         Verdict.Code.CERTIFICATE,
-                        "Your certificate, for " + peer.names() + ", belongs to a member other than " + sender + ".");
+                        "Your certificate, for " + names + ", belongs to a member other than " + sender + ".");
     }
 
     /** Returns whether the server's certificate permits the member id that it claims. */
     boolean isMember(TcpConnection connection, MemberId member) {
-        return peer(connection).mayBe(member);
+        return names(connection).mayBe(member);
     }
 
-    private TlsPeer peer(TcpConnection connection) {
+    private PeerNames names(TcpConnection connection) {
         TlsPeer peer = peers.get(connection);
         if (peer == null) {
             throw new IllegalStateException(
                     "The connection to " + connection.remoteAddress() + " has not completed the TLS handshake.");
         }
-        return peer;
+        return peer.names();
     }
 
-    void left(TcpConnection connection) {
+    void unregister(TcpConnection connection) {
         peers.remove(connection);
     }
 
     /** Reloads the TLS files if they changed. May block. */
-    void check() {
+    private void check() {
         if (files.refresh()) {
             recheckPeers();
         }
@@ -150,12 +146,12 @@ final class TlsLayer {
         Credentials now = files.current();
         peers.forEach((connection, peer) -> {
             if (!now.trusts(peer)) {
-                endDistrusted(connection, peer);
+                closeUntrusted(connection, peer);
             }
         });
     }
 
-    private static void endDistrusted(TcpConnection connection, TlsPeer peer) {
+    private static void closeUntrusted(TcpConnection connection, TlsPeer peer) {
         LOG.info(
                 "Closing the connection to {}: the TLS files changed, and its certificate for {} is no "
                         + "longer trusted.",

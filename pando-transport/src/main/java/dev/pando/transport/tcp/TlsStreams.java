@@ -30,7 +30,7 @@ final class TlsStreams {
 
     private static final int FIRST_CONTENT_TYPE = 20;
     private static final int LAST_CONTENT_TYPE = 24;
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     private final SSLEngine engine;
     /** The maximum record size, which the engine may raise during the handshake. */
@@ -97,7 +97,7 @@ final class TlsStreams {
         HandshakeStatus status = engine.getHandshakeStatus();
         switch (status) {
             case NEED_TASK -> TlsTasks.run(engine);
-            case NEED_WRAP -> output.flight();
+            case NEED_WRAP -> output.sendHandshakeData();
             case NEED_UNWRAP, NEED_UNWRAP_AGAIN -> {
                 if (!input.advance()) {
                     throw new EOFException(
@@ -112,20 +112,20 @@ final class TlsStreams {
     }
 
     /** Sends the engine's pending alert to the peer. */
-    private void sendAlert(SSLException trouble) {
+    private void sendAlert(SSLException failure) {
         try {
             if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
-                output.flight();
+                output.sendHandshakeData();
             }
         } catch (IOException e) {
-            trouble.addSuppressed(e);
+            failure.addSuppressed(e);
         }
     }
 
     /** Sends the TLS close notification. */
     void finish() throws IOException {
         engine.closeOutbound();
-        output.flight();
+        output.sendHandshakeData();
     }
 
     /** Returns the peer's identity. Valid after the handshake. */
@@ -141,7 +141,7 @@ final class TlsStreams {
         /** Bytes received but not yet decrypted. */
         private final ByteBuffer received = ByteBuffer.wrap(array).limit(0);
         /** Decrypted bytes that did not fit in the caller's buffer. */
-        private ByteBuffer left = NOTHING;
+        private ByteBuffer overflow = EMPTY;
 
         private boolean hasBegun;
 
@@ -159,9 +159,9 @@ final class TlsStreams {
             }
             ByteBuffer wanted = ByteBuffer.wrap(target, offset, length);
             while (true) {
-                if (left.hasRemaining()) {
-                    int count = Math.min(left.remaining(), wanted.remaining());
-                    left.get(target, wanted.position(), count);
+                if (overflow.hasRemaining()) {
+                    int count = Math.min(overflow.remaining(), wanted.remaining());
+                    overflow.get(target, wanted.position(), count);
                     return wanted.position() + count - offset;
                 }
                 SSLEngineResult.Status status = decrypt(wanted);
@@ -184,7 +184,7 @@ final class TlsStreams {
                         if (count > 0) {
                             return count;
                         }
-                        if (!decryptToSpare()) {
+                        if (!decryptToOverflow()) {
                             return -1;
                         }
                     }
@@ -209,11 +209,11 @@ final class TlsStreams {
          *
          * @return false if the peer has closed the connection
          */
-        private boolean decryptToSpare() throws IOException {
+        private boolean decryptToOverflow() throws IOException {
             int needed = engine.getSession().getApplicationBufferSize();
-            ByteBuffer buffer = left.capacity() >= needed ? left.clear() : ByteBuffer.allocate(needed);
+            ByteBuffer buffer = overflow.capacity() >= needed ? overflow.clear() : ByteBuffer.allocate(needed);
             SSLEngineResult.Status status = decrypt(buffer);
-            left = buffer.flip();
+            overflow = buffer.flip();
             if (status == SSLEngineResult.Status.BUFFER_OVERFLOW
                     && engine.getSession().getApplicationBufferSize() <= needed) {
                 throw new SSLException("a TLS record is larger than the size that the SSLEngine reported");
@@ -227,7 +227,7 @@ final class TlsStreams {
          * @return false if the peer has closed the connection
          */
         boolean advance() throws IOException {
-            SSLEngineResult.Status status = engine.unwrap(received, NOTHING).getStatus();
+            SSLEngineResult.Status status = engine.unwrap(received, EMPTY).getStatus();
             return switch (status) {
                 case OK -> true;
                 case BUFFER_UNDERFLOW -> receive();
@@ -260,8 +260,8 @@ final class TlsStreams {
         private int end;
 
         /** Sends the engine's own messages: handshake data and alerts. */
-        void flight() throws IOException {
-            encrypt(NOTHING);
+        void sendHandshakeData() throws IOException {
+            encrypt(EMPTY);
             drain();
         }
 

@@ -25,7 +25,7 @@ final class TrafficCount {
         receivedBytes.add(bytes);
     }
 
-    Transport.Traffic soFar() {
+    Transport.Traffic totals() {
         return new Transport.Traffic(connections.sum(), sentBytes.sum(), receivedBytes.sum());
     }
 }

@@ -12,7 +12,7 @@ public final class CredentialFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialFiles.class);
 
     /** How long before the certificate expires a warning is logged. */
-    private static final Duration NOTICE = Duration.ofDays(7);
+    private static final Duration EXPIRY_WARNING = Duration.ofDays(7);
 
     private final TlsOptions options;
     private final @Nullable String ownHost;
@@ -65,7 +65,7 @@ public final class CredentialFiles {
                 rejected = null;
                 return false;
             }
-            return !found.equals(rejected) && take(found);
+            return !found.equals(rejected) && load(found);
         } catch (UnusableFileException e) {
             logError(e);
             return false;
@@ -93,13 +93,13 @@ public final class CredentialFiles {
      */
     private void warnOfExpiry() {
         Credentials now = current;
-        if (!now.equals(expiring) && now.expiresWithin(NOTICE)) {
+        if (!now.equals(expiring) && now.expiresWithin(EXPIRY_WARNING)) {
             expiring = now;
             LOG.warn("TLS certificate expires soon; new connections will fail unless it is renewed. In use: {}.", now);
         }
     }
 
-    private boolean take(PemFiles found) throws UnusableFileException {
+    private boolean load(PemFiles found) throws UnusableFileException {
         rejected = found;
         current = Credentials.of(options, found, ownHost);
         rejected = null;

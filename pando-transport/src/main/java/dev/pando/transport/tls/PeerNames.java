@@ -51,7 +51,7 @@ public record PeerNames(String subject, Set<String> alternatives) {
     }
 
     /** Returns whether this is a member certificate and not a client certificate. */
-    boolean isMember(String memberMark) {
+    public boolean isMember(String memberMark) {
         return alternatives.contains(memberMark) || alternatives.stream().anyMatch(name -> name.startsWith(BOUND_TO));
     }
 

@@ -70,7 +70,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         try {
             pkix.checkServerTrusted(chain, exchange, engine);
         } catch (CertificateException e) {
-            throw isTrusted(chain) ? otherName(chain, engine) : describe(chain, e);
+            throw isTrusted(chain) ? nameMismatch(chain, engine) : describe(chain, e);
         }
         if (!PeerNames.of(chain[0]).isMember(memberMark)) {
             throw new CertificateException(
@@ -89,7 +89,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         }
     }
 
-    private static CertificateException otherName(X509Certificate[] chain, SSLEngine engine) {
+    private static CertificateException nameMismatch(X509Certificate[] chain, SSLEngine engine) {
         return new CertificateException("the peer's certificate is not for " + engine.getPeerHost() + " but for "
                 + PeerNames.of(chain[0]) + "; connect using one of those names, or set the expected name (--tls-name)");
     }

@@ -26,22 +26,22 @@ final class PrivateKeys {
 
     private PrivateKeys() {}
 
-    /** @param owner the certificate's public key, which the private key must match */
-    static PrivateKey read(PemFile file, PublicKey owner) throws UnusableFileException {
+    /** @param publicKey the certificate's public key, which the private key must match */
+    static PrivateKey read(PemFile file, PublicKey publicKey) throws UnusableFileException {
         Path path = file.path();
         PemFile.Block block = file.blocks().stream()
                 .filter(b -> b.label().endsWith("PRIVATE KEY"))
                 .findFirst()
                 .orElseThrow(() -> new UnusableFileException(path
                         + " contains no private key: expected a block that begins with -----BEGIN PRIVATE KEY-----."));
-        PrivateKey key = decode(path, block, owner);
-        if (!belongTogether(key, owner)) {
-            throw otherKey(path, null);
+        PrivateKey key = decode(path, block, publicKey);
+        if (!isKeyPair(key, publicKey)) {
+            throw keyMismatch(path, null);
         }
         return key;
     }
 
-    private static PrivateKey decode(Path path, PemFile.Block block, PublicKey owner) throws UnusableFileException {
+    private static PrivateKey decode(Path path, PemFile.Block block, PublicKey publicKey) throws UnusableFileException {
         if (block.label().startsWith("ENCRYPTED") || block.text().contains("ENCRYPTED")) {
             throw new UnusableFileException(path
                     + " contains an encrypted key, which is not supported because members start unattended. Decrypt"
@@ -54,34 +54,34 @@ final class PrivateKeys {
                     switch (block.label()) {
                         case "PRIVATE KEY" -> content;
                         case "RSA PRIVATE KEY", "EC PRIVATE KEY" ->
-                            der(SEQUENCE, VERSION_0, kind(owner), der(OCTETS, content));
+                            der(SEQUENCE, VERSION_0, algorithmIdentifier(publicKey), der(OCTETS, content));
                         default ->
                             throw new UnusableFileException(path + " contains a key of the unsupported type "
                                     + block.label() + ": convert it with `openssl pkey`.");
                     };
-            return KeyFactory.getInstance(owner.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+            return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } catch (GeneralSecurityException e) {
-            throw otherKey(path, e);
+            throw keyMismatch(path, e);
         }
     }
 
-    private static UnusableFileException otherKey(Path path, @Nullable Throwable e) {
+    private static UnusableFileException keyMismatch(Path path, @Nullable Throwable e) {
         String message = "The key in " + path
                 + " does not match the certificate, or is corrupt: use the key that the certificate was "
                 + "issued for.";
-        return e == null ? new UnusableFileException(message) : new UnusableFileException(message, e);
+        return new UnusableFileException(message, e);
     }
 
     /** Returns whether the public key verifies a signature made with the private key. */
-    private static boolean belongTogether(PrivateKey key, PublicKey owner) throws UnusableFileException {
+    private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws UnusableFileException {
         String algorithm =
-                switch (owner.getAlgorithm()) {
+                switch (publicKey.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";
                     case "EC" -> "SHA256withECDSA";
                     case "EdDSA" -> "EdDSA";
                     default ->
                         throw new UnusableFileException("The certificate has a key of the unsupported type "
-                                + owner.getAlgorithm() + ": use RSA, EC or EdDSA.");
+                                + publicKey.getAlgorithm() + ": use RSA, EC or EdDSA.");
                 };
         try {
             byte[] text = new byte[32];
@@ -90,7 +90,7 @@ final class PrivateKeys {
             signature.initSign(key);
             signature.update(text);
             byte[] signed = signature.sign();
-            signature.initVerify(owner);
+            signature.initVerify(publicKey);
             signature.update(text);
             return signature.verify(signed);
         } catch (GeneralSecurityException e) {
@@ -99,8 +99,8 @@ final class PrivateKeys {
     }
 
     /** Returns the AlgorithmIdentifier (key type and curve) from the start of a public key. PKCS #8 uses the same. */
-    private static byte[] kind(PublicKey owner) {
-        byte[] encoded = owner.getEncoded();
+    private static byte[] algorithmIdentifier(PublicKey publicKey) {
+        byte[] encoded = publicKey.getEncoded();
         ByteBuffer in = ByteBuffer.wrap(encoded);
         skipHeader(in);
         int begin = in.position();
@@ -111,10 +111,6 @@ final class PrivateKeys {
     /** @return the length of the DER content that follows */
     private static int skipHeader(ByteBuffer in) {
         in.get();
-        return length(in);
-    }
-
-    private static int length(ByteBuffer in) {
         int first = in.get() & 0xff;
         if (first < 0x80) {
             return first;
@@ -126,10 +122,10 @@ final class PrivateKeys {
         return length;
     }
 
-    private static byte[] der(int tag, byte[]... parts) {
+    private static byte[] der(int tag, byte[]... elements) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
-        for (byte[] part : parts) {
-            content.writeBytes(part);
+        for (byte[] element : elements) {
+            content.writeBytes(element);
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);

@@ -7,7 +7,7 @@ import javax.net.ssl.SSLException;
 
 /** Runs a TLS handshake between two engines in memory. A handshake that fails here would fail over the network. */
 final class SelfHandshake {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
     /** More steps than any real handshake needs, so that a bug cannot cause an endless loop. */
     private static final int MAX_STEPS = 1_000;
 
@@ -32,7 +32,7 @@ final class SelfHandshake {
         HandshakeStatus status = engine.getHandshakeStatus();
         switch (status) {
             case NEED_TASK -> TlsTasks.run(engine);
-            case NEED_WRAP -> engine.wrap(NOTHING, out);
+            case NEED_WRAP -> engine.wrap(EMPTY, out);
             case NEED_UNWRAP, NEED_UNWRAP_AGAIN -> {
                 in.flip();
                 engine.unwrap(in, ByteBuffer.allocate(engine.getSession().getApplicationBufferSize()));

@@ -26,39 +26,40 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
         this.key = key;
     }
 
-    private @Nullable String alias(String... kinds) {
-        return Arrays.asList(kinds).contains(chain.get(0).getPublicKey().getAlgorithm()) ? ALIAS : null;
+    private @Nullable String alias(String... keyTypes) {
+        return Arrays.asList(keyTypes).contains(chain.get(0).getPublicKey().getAlgorithm()) ? ALIAS : null;
     }
 
     @Override
     public @Nullable String chooseEngineClientAlias(
-            String[] kinds, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-        return alias(kinds);
+            String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+        return alias(keyTypes);
     }
 
     @Override
     public @Nullable String chooseEngineServerAlias(
-            String kind, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-        return alias(kind);
+            String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+        return alias(keyType);
     }
 
     @Override
-    public @Nullable String chooseClientAlias(String[] kinds, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return alias(kinds);
+    public @Nullable String chooseClientAlias(
+            String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
+        return alias(keyTypes);
     }
 
     @Override
-    public @Nullable String chooseServerAlias(String kind, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return alias(kind);
+    public @Nullable String chooseServerAlias(String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
+        return alias(keyType);
     }
 
     @Override
-    public String[] getClientAliases(String kind, Principal @Nullable [] issuers) {
+    public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
         return new String[] {ALIAS};
     }
 
     @Override
-    public String[] getServerAliases(String kind, Principal @Nullable [] issuers) {
+    public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
         return new String[] {ALIAS};
     }
 

@@ -10,13 +10,13 @@ public final class TlsErrors {
     private TlsErrors() {}
 
     /** Returns the reason as a clause to follow a colon, without a final period. */
-    public static String describe(SSLException trouble) {
-        for (Throwable cause = trouble.getCause(); cause != null; cause = cause.getCause()) {
+    public static String describe(SSLException failure) {
+        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException certificate) {
                 return String.valueOf(certificate.getMessage());
             }
         }
-        String message = String.valueOf(trouble.getMessage());
+        String message = String.valueOf(failure.getMessage());
         // Newer JDKs put the alert's name in parentheses before this text.
         int alert = message.indexOf(ALERT);
         if (alert >= 0) {

@@ -1,6 +1,5 @@
 package dev.pando.transport.tls;
 
-import dev.pando.core.membership.MemberId;
 import java.security.cert.X509Certificate;
 
 /**
@@ -15,15 +14,5 @@ public record TlsPeer(X509Certificate[] chain, boolean wasDialled) {
     /** Returns the names in the peer's certificate. */
     public PeerNames names() {
         return PeerNames.of(chain[0]);
-    }
-
-    /** Returns whether the peer may act as a member. */
-    public boolean isMember(String memberMark) {
-        return names().isMember(memberMark);
-    }
-
-    /** Returns whether the peer may act as the given member. */
-    public boolean mayBe(MemberId member) {
-        return names().mayBe(member);
     }
 }

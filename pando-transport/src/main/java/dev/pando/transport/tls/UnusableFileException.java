@@ -1,5 +1,7 @@
 package dev.pando.transport.tls;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown when a TLS file is unusable. The message names the file, the problem and the remedy, and never contains key
  * material.
@@ -11,7 +13,7 @@ public final class UnusableFileException extends Exception {
         super(message);
     }
 
-    UnusableFileException(String message, Throwable cause) {
+    UnusableFileException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 

@@ -88,19 +88,19 @@ final class HandshakeTest {
         Transport.Acceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7));
         for (int highest : new int[] {1, 2, 65_535}) {
             Hello hello = new Hello(0, highest, CLUSTER, MEMBER, null, 5, 5, 6);
-            assertThat(Handshake.answer(hello, acceptor)).isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7));
+            assertThat(Handshake.respond(hello, acceptor)).isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7));
         }
     }
 
     @Test
     void withoutACommonLevelTheRefusalNamesBothRangesAndTheAcceptorIsNotAsked() {
         RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7));
-        assertThat(Handshake.answer(new Hello(2, 4, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
+        assertThat(Handshake.respond(new Hello(2, 4, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isEqualTo(new Verdict.Refusal(
                         Verdict.Code.LEVEL,
                         "The member supports protocol level 1, but the connecting side supports levels 2 "
                                 + "to 4: upgrade the older one."));
-        assertThat(Handshake.answer(new Hello(0, 0, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
+        assertThat(Handshake.respond(new Hello(0, 0, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isInstanceOf(Verdict.Refusal.class);
         assertThat(acceptor.hellos()).isEmpty();
     }

@@ -16,7 +16,7 @@ final class RateLimitedLogTest {
     void whatGoesOnForADayIsSaidEverMoreSeldom() {
         List<Long> said = new ArrayList<>();
         for (long second = 1; second <= 86_400; second++) {
-            if (log.isDue(Topic.REFUSED, second * SECOND)) {
+            if (log.isDue(Topic.REJECTED, second * SECOND)) {
                 said.add(second);
             }
         }
@@ -26,15 +26,15 @@ final class RateLimitedLogTest {
 
     @Test
     void afterSomePeaceItIsNewsAgain() {
-        assertThat(log.isDue(Topic.REFUSED, SECOND)).isTrue();
-        assertThat(log.isDue(Topic.REFUSED, 2 * SECOND)).isFalse();
+        assertThat(log.isDue(Topic.REJECTED, SECOND)).isTrue();
+        assertThat(log.isDue(Topic.REJECTED, 2 * SECOND)).isFalse();
         assertThat(log.isDue(Topic.FOREIGN_PROTOCOL, 2 * SECOND)).isTrue();
-        assertThat(log.isDue(Topic.REFUSED, 12 * SECOND)).isTrue();
-        assertThat(log.isDue(Topic.REFUSED, 22 * SECOND))
+        assertThat(log.isDue(Topic.REJECTED, 12 * SECOND)).isTrue();
+        assertThat(log.isDue(Topic.REJECTED, 22 * SECOND))
                 .as("the pause is 20 s now")
                 .isFalse();
-        assertThat(log.isDue(Topic.REFUSED, 100 * SECOND)).isTrue();
-        assertThat(log.isDue(Topic.REFUSED, 110 * SECOND))
+        assertThat(log.isDue(Topic.REJECTED, 100 * SECOND)).isTrue();
+        assertThat(log.isDue(Topic.REJECTED, 110 * SECOND))
                 .as("and 10 s once more")
                 .isTrue();
     }

@@ -85,9 +85,7 @@ final class MemoryConnection implements Connection {
             String problem = other == null ? "the host does not resolve" : "connection refused";
             network.scheduler().schedule(back.delayNanos(), () -> {
                 if (state == State.CONNECTING) {
-                    end(
-                            CloseReason.Kind.UNREACHABLE,
-                            "Can't connect to " + remoteAddress + " (" + problem + ").");
+                    end(CloseReason.Kind.UNREACHABLE, "Can't connect to " + remoteAddress + " (" + problem + ").");
                 }
             });
             return;
@@ -109,7 +107,7 @@ final class MemoryConnection implements Connection {
         } catch (WireFormatException e) {
             throw new AssertionError("An encoded hello could not be decoded.", e);
         }
-        Verdict verdict = Handshake.answer(greeted, listener.acceptor());
+        Verdict verdict = Handshake.respond(greeted, listener.acceptor());
         out().put(Handshake.encode(verdict), Pipe.UNSEEN);
         if (verdict instanceof Verdict.Refusal) {
             state = State.ENDED;

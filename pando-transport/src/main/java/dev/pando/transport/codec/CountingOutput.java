@@ -3,7 +3,7 @@ package dev.pando.transport.codec;
 import dev.pando.core.entry.EntryRun;
 
 /** Counts the bytes that would be written. */
-final class Measure implements Output {
+final class CountingOutput implements Output {
     private long count;
 
     long count() {

@@ -10,22 +10,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tls the TLS layer, or null if TLS is off
  */
-record Engine(
+record TransportContext(
         TcpOptions options,
         Sockets sockets,
         Threads threads,
-        Watch timer,
+        TransportTimer timer,
         RateLimitedLog rateLimitedLog,
         TrafficCount traffic,
         @Nullable TlsLayer tls) {
 
     /** @throws IllegalArgumentException if the TLS files are unusable */
-    static Engine of(TcpOptions options, Sockets sockets) {
+    static TransportContext of(TcpOptions options, Sockets sockets) {
         CredentialFiles files = files(options);
         Threads threads = new Threads(options.threadFactory());
-        Watch timer = new Watch(options.threadFactory());
+        TransportTimer timer = new TransportTimer(options.threadFactory());
         TlsLayer tls = files == null ? null : new TlsLayer(files, threads, timer);
-        return new Engine(options, sockets, threads, timer, new RateLimitedLog(), new TrafficCount(), tls);
+        return new TransportContext(options, sockets, threads, timer, new RateLimitedLog(), new TrafficCount(), tls);
     }
 
     private static @Nullable CredentialFiles files(TcpOptions options) {

@@ -6,19 +6,20 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The transport's timer thread, which runs timeouts and periodic tasks. Tasks must be short and must not block. */
-final class Watch {
-    private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
+final class TransportTimer {
+    private static final Logger LOG = LoggerFactory.getLogger(TransportTimer.class);
 
     private final Threads threads;
     private final ScheduledThreadPoolExecutor executor;
 
-    Watch(ThreadFactory threads) {
+    TransportTimer(ThreadFactory threads) {
         this.threads = new Threads(threads);
-        executor = new ScheduledThreadPoolExecutor(1, task -> this.threads.make("pando-watch", task));
+        executor = new ScheduledThreadPoolExecutor(1, task -> this.threads.create("pando-watch", task));
         executor.setRemoveOnCancelPolicy(true);
     }
 
@@ -30,21 +31,13 @@ final class Watch {
 
     /** @return the task, which never runs if the timer has been stopped */
     Task after(Duration delay, Runnable task) {
-        try {
-            return task(executor.schedule(guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS));
-        } catch (RejectedExecutionException e) {
-            return () -> {};
-        }
+        return schedule(() -> executor.schedule(guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     /** @return the task, which never runs if the timer has been stopped */
     Task every(Duration interval, Runnable task) {
-        try {
-            long nanos = interval.toNanos();
-            return task(executor.scheduleWithFixedDelay(guarded(task), nanos, nanos, TimeUnit.NANOSECONDS));
-        } catch (RejectedExecutionException e) {
-            return () -> {};
-        }
+        long nanos = interval.toNanos();
+        return schedule(() -> executor.scheduleWithFixedDelay(guarded(task), nanos, nanos, TimeUnit.NANOSECONDS));
     }
 
     /** Stops the timer thread and waits for it to end. */
@@ -55,8 +48,13 @@ final class Watch {
         }
     }
 
-    private static Task task(Future<?> future) {
-        return () -> future.cancel(false);
+    private static Task schedule(Supplier<Future<?>> submit) {
+        try {
+            Future<?> future = submit.get();
+            return () -> future.cancel(false);
+        } catch (RejectedExecutionException e) {
+            return () -> {};
+        }
     }
 
     /** Logs a task's exception, which would otherwise silently stop a periodic task. */
