@@ -34,7 +34,7 @@ public final class FileDisk implements Disk {
     /** The locks held by this process. The operating system does not stop a process from locking a file twice. */
     private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
-    private final FileDiskBlocks blocks = new FileDiskBlocks();
+    private final FileDiskDirectIo directIo = new FileDiskDirectIo();
 
     /** Creates a disk over all files that this process can access. The instance holds no open resources. */
     public FileDisk() {}
@@ -107,14 +107,14 @@ public final class FileDisk implements Disk {
 
     @Override
     public File openBlocks(Path path) throws IOException {
-        FileChannel channel = blocks.open(path, StandardOpenOption.WRITE);
+        FileChannel channel = directIo.open(path, StandardOpenOption.WRITE);
         return channel == null ? open(path) : new FileDiskFile(path, channel);
     }
 
     @Override
     public File openToCheck(Path path) throws IOException {
-        FileChannel channel = blocks.open(path, StandardOpenOption.READ);
-        return channel == null ? open(path) : new FileDiskUncached(channel);
+        FileChannel channel = directIo.open(path, StandardOpenOption.READ);
+        return channel == null ? open(path) : new FileDiskDirectFile(channel);
     }
 
     @Override
@@ -151,9 +151,9 @@ public final class FileDisk implements Disk {
 
     @Override
     public long usableBytes(Path directory) throws IOException {
-        boolean isUsual = directory.getFileSystem().equals(FileSystems.getDefault());
+        boolean isDefaultFileSystem = directory.getFileSystem().equals(FileSystems.getDefault());
         // This is called often, and Files.getFileStore looks up the file system on every call.
-        return isUsual
+        return isDefaultFileSystem
                 ? directory.toFile().getUsableSpace()
                 : Files.getFileStore(directory).getUsableSpace();
     }

@@ -42,17 +42,32 @@ final class FileDiskFile implements Disk.File {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-        boolean interrupted = Thread.interrupted();
         int total = 0;
+        while (target.hasRemaining()) {
+            long at = position + total;
+            int count = withReader(channel -> channel.read(nextChunk(target), at));
+            if (count < 0) {
+                break;
+            }
+            target.position(target.position() + count);
+            total += count;
+        }
+        return total;
+    }
+
+    /** A call on the read channel that is safe to repeat. */
+    private interface ReaderCall<T> {
+        T on(FileChannel channel) throws IOException;
+    }
+
+    /** Runs a call, and repeats it on a new channel whenever an interrupt has closed the current one. */
+    private <T> T withReader(ReaderCall<T> call) throws IOException {
+        boolean interrupted = Thread.interrupted();
         try {
-            while (target.hasRemaining()) {
+            while (true) {
                 FileChannel channel = reader();
                 try {
-                    int count = readPiece(channel, target, position + total);
-                    if (count < 0) {
-                        break;
-                    }
-                    total += count;
+                    return call.on(channel);
                 } catch (ClosedChannelException e) {
                     interrupted |= Thread.interrupted();
                     reopen(channel, e);
@@ -63,21 +78,11 @@ final class FileDiskFile implements Disk.File {
                 Thread.currentThread().interrupt();
             }
         }
-        return total;
     }
 
-    private static int readPiece(FileChannel channel, ByteBuffer target, long position) throws IOException {
-        ByteBuffer piece = piece(target);
-        int count = channel.read(piece, position);
-        if (count > 0) {
-            target.position(target.position() + count);
-        }
-        return count;
-    }
-
-    private static ByteBuffer piece(ByteBuffer whole) {
-        int length = whole.isDirect() ? whole.remaining() : Math.min(whole.remaining(), TRANSFER_BYTES);
-        return whole.slice(whole.position(), length);
+    private static ByteBuffer nextChunk(ByteBuffer buffer) {
+        int length = buffer.isDirect() ? buffer.remaining() : Math.min(buffer.remaining(), TRANSFER_BYTES);
+        return buffer.slice(buffer.position(), length);
     }
 
     private synchronized FileChannel reader() {
@@ -97,16 +102,16 @@ final class FileDiskFile implements Disk.File {
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
         boolean interrupted = Thread.interrupted();
-        int wanted = source.remaining();
+        int neededBytes = source.remaining();
         try {
             long at = position;
             while (source.hasRemaining()) {
-                int count = writer.write(piece(source), at);
+                int count = writer.write(nextChunk(source), at);
                 source.position(source.position() + count);
                 at += count;
             }
         } catch (IOException e) {
-            throw detectDiskFull(e, path, wanted);
+            throw detectDiskFull(e, path, neededBytes);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -130,22 +135,7 @@ final class FileDiskFile implements Disk.File {
 
     @Override
     public long size() throws IOException {
-        boolean interrupted = Thread.interrupted();
-        try {
-            while (true) {
-                FileChannel channel = reader();
-                try {
-                    return channel.size();
-                } catch (ClosedChannelException e) {
-                    interrupted |= Thread.interrupted();
-                    reopen(channel, e);
-                }
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        return withReader(FileChannel::size);
     }
 
     @Override
@@ -167,12 +157,12 @@ final class FileDiskFile implements Disk.File {
      * Converts an exception to {@link DiskFullException} if the disk is full. Java has no exception type for this and
      * the system's message may be localized, so the free space decides when the message is not recognized.
      */
-    static IOException detectDiskFull(IOException e, Path path, long wanted) {
+    static IOException detectDiskFull(IOException e, Path path, long neededBytes) {
         String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
         boolean full = message.contains("no space left")
                 || message.contains("quota exceeded")
                 || message.contains("not enough space")
-                || (!(e instanceof ClosedChannelException) && usableBytes(path) < wanted);
+                || (!(e instanceof ClosedChannelException) && usableBytes(path) < neededBytes);
         return full ? new DiskFullException(path + ": " + e.getMessage(), e) : e;
     }
 

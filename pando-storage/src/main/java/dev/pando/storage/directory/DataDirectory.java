@@ -76,7 +76,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory open(Disk disk, Path directory, LogOptions options) throws IOException {
         List<String> names = list(disk, directory);
-        checkIsOurs(directory, names);
+        checkNotForeign(directory, names);
         try {
             disk.createDirectories(directory);
             return lockAndRead(disk, directory, options);
@@ -116,7 +116,7 @@ public final class DataDirectory implements AutoCloseable {
         Disk.Lock lock = disk.lock(directory.resolve(LOCK));
         try {
             List<String> names = disk.list(directory);
-            checkIsOurs(directory, names); // check again: another process may have held the lock until now
+            checkNotForeign(directory, names); // check again: another process may have held the lock until now
             disk.syncDirectory(directory); // the process that saved the identity may have died before this fsync
             Identity identity = names.contains(IDENTITY) ? readIdentity(disk, directory.resolve(IDENTITY)) : null;
             return new DataDirectory(disk, directory, options, lock, identity);
@@ -139,7 +139,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void checkIsOurs(Path directory, List<String> names) throws StorageException {
+    private static void checkNotForeign(Path directory, List<String> names) throws StorageException {
         if (names.contains(IDENTITY)) {
             return;
         }
@@ -199,8 +199,8 @@ public final class DataDirectory implements AutoCloseable {
         Path path = directory.resolve(IDENTITY);
         try {
             Identity found = readIdentity(disk, path);
-            String holds = "member " + found.member() + ", " + found.state();
-            return new SurveyedFile(path, IdentityFile.encode(found).length, holds, List.of());
+            String contents = "member " + found.member() + ", " + found.state();
+            return new SurveyedFile(path, IdentityFile.encode(found).length, contents, List.of());
         } catch (NoSuchFileException e) {
             Finding missing = Finding.damage(path, 0, 0, "the file is missing.");
             return new SurveyedFile(path, 0, "member identity", List.of(missing));
@@ -318,19 +318,19 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException if the copy fails or the disk is full; this directory is unchanged
      */
     public Path copyAside(String suffix) throws IOException {
-        Path aside = null;
+        Path copy = null;
         try {
-            for (int number = 1; aside == null; number++) {
+            for (int number = 1; copy == null; number++) {
                 String numbered = suffix + (number == 1 ? "" : "." + number);
                 Path candidate = directory.resolveSibling(directory.getFileName() + numbered);
-                aside = disk.exists(candidate) ? null : candidate;
+                copy = disk.exists(candidate) ? null : candidate;
             }
-            new FolderCopy(disk).copy(directory, aside, Set.of(LOCK));
-            return aside;
+            new FolderCopy(disk).copy(directory, copy, Set.of(LOCK));
+            return copy;
         } catch (StorageException e) {
             throw e;
         } catch (IOException e) {
-            throw new StorageException(directory + " could not be copied to " + aside + ": " + e, e);
+            throw new StorageException(directory + " could not be copied to " + copy + ": " + e, e);
         }
     }
 

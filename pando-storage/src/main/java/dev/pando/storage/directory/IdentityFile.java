@@ -7,7 +7,6 @@ import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +59,7 @@ final class IdentityFile {
                 && crcAt > 0
                 && text.substring(crcAt).equals(CRC + crcOf(text.substring(0, crcAt)) + "\n");
         if (!intact) {
-            throw damaged(path, "the checksum of the identity file is wrong.");
+            throw corrupt(path, "the checksum of the identity file is wrong.");
         }
         List<String> lines = text.substring(0, crcAt).lines().toList();
         String format = lines.get(0).substring(TITLE.length());
@@ -70,24 +69,17 @@ final class IdentityFile {
         try {
             return parse(lines);
         } catch (IllegalArgumentException e) {
-            throw damaged(path, e.getMessage());
+            throw corrupt(path, e.getMessage());
         }
     }
 
     private static Identity parse(List<String> lines) {
-        List<String> via = new ArrayList<>();
-        for (String line : lines) {
-            String value = valueOf(line, "via");
-            if (value != null) {
-                via.add(value);
-            }
-        }
         return new Identity(
                 MemberId.parse(required(lines, "member")),
                 ClusterId.parse(required(lines, "cluster")),
                 Identity.State.valueOf(required(lines, "state")),
                 required(lines, "advertised"),
-                new Admission(via, isReplica(lines), replaced(lines)));
+                new Admission(values(lines, "via"), isReplica(lines), replaced(lines)));
     }
 
     private static boolean isReplica(List<String> lines) {
@@ -112,17 +104,15 @@ final class IdentityFile {
     }
 
     private static @Nullable String optional(List<String> lines, String name) {
-        for (String line : lines) {
-            String value = valueOf(line, name);
-            if (value != null) {
-                return value;
-            }
-        }
-        return null;
+        List<String> values = values(lines, name);
+        return values.isEmpty() ? null : values.get(0);
     }
 
-    private static @Nullable String valueOf(String line, String name) {
-        return line.startsWith(name + " ") ? line.substring(name.length() + 1) : null;
+    private static List<String> values(List<String> lines, String name) {
+        return lines.stream()
+                .filter(line -> line.startsWith(name + " "))
+                .map(line -> line.substring(name.length() + 1))
+                .toList();
     }
 
     private static String crcOf(String text) {
@@ -131,7 +121,7 @@ final class IdentityFile {
         return "%08x".formatted(crc.getValue());
     }
 
-    private static CorruptLogException damaged(Path path, @Nullable String what) {
+    private static CorruptLogException corrupt(Path path, @Nullable String what) {
         return new CorruptLogException(path, 0, 0, String.valueOf(what));
     }
 }

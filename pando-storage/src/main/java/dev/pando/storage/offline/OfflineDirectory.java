@@ -127,14 +127,14 @@ public final class OfflineDirectory implements AutoCloseable {
         if (start.refusal() != null) {
             throw new StorageException(start.refusal());
         }
-        List<Finding> cuts = new ArrayList<>();
+        List<Finding> truncations = new ArrayList<>();
         for (long group : groups) {
-            cuts.addAll(log(group).tornWrites());
+            truncations.addAll(log(group).tornWrites());
         }
         List<Path> deletes = start.deletes().stream()
                 .filter(file -> !file.toString().endsWith(UNFINISHED)) // every member leaves such files
                 .toList();
-        return new Repair(cuts, deletes, start.lastIndex(), start.commitIndex(), null);
+        return new Repair(truncations, deletes, start.lastIndex(), start.commitIndex(), null);
     }
 
     /** Releases the directory's lock. */

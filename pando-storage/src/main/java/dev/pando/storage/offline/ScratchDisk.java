@@ -81,7 +81,7 @@ final class ScratchDisk implements Disk {
             known = Optional.of(new ScratchFile(() -> disk.open(path)));
             files.put(path, known);
         }
-        return known.orElseThrow(() -> new NoSuchFileException(path.toString())).opened();
+        return known.orElseThrow(() -> new NoSuchFileException(path.toString())).open();
     }
 
     @Override
@@ -91,7 +91,7 @@ final class ScratchDisk implements Disk {
         }
         ScratchFile file = new ScratchFile(null);
         files.put(path, Optional.of(file));
-        return file.opened();
+        return file.open();
     }
 
     @Override

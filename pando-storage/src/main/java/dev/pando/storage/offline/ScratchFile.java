@@ -12,7 +12,7 @@ final class ScratchFile {
     private static final int BLOCK_BYTES = Disk.BLOCK_BYTES;
 
     /** The underlying file; null for a file created in the overlay. */
-    private final @Nullable OnDisk original;
+    private final @Nullable Opener original;
 
     private final TreeMap<Long, byte[]> blocks = new TreeMap<>(); // guarded by this
     private long size; // guarded by this
@@ -21,11 +21,11 @@ final class ScratchFile {
     private long originalBytes; // guarded by this
 
     /** Opens the underlying file each time it is needed. */
-    interface OnDisk {
+    interface Opener {
         Disk.File open() throws IOException;
     }
 
-    ScratchFile(@Nullable OnDisk original) throws IOException {
+    ScratchFile(@Nullable Opener original) throws IOException {
         this.original = original;
         if (original != null) {
             try (Disk.File file = original.open()) {
@@ -41,19 +41,19 @@ final class ScratchFile {
     }
 
     /** Opens a handle to this file. */
-    Disk.File opened() throws IOException {
-        return new Opened(original == null ? null : original.open());
+    Disk.File open() throws IOException {
+        return new Handle(original == null ? null : original.open());
     }
 
     private synchronized int read(Disk.@Nullable File file, ByteBuffer target, long position) throws IOException {
         int total = (int) Math.max(0, Math.min(target.remaining(), size - position));
         for (int done = 0; done < total; ) {
             long at = position + done;
-            int within = (int) (at % BLOCK_BYTES);
-            int length = Math.min(total - done, BLOCK_BYTES - within);
+            int offset = (int) (at % BLOCK_BYTES);
+            int length = Math.min(total - done, BLOCK_BYTES - offset);
             byte[] changed = blocks.get(at / BLOCK_BYTES);
             if (changed != null) {
-                target.put(changed, within, length);
+                target.put(changed, offset, length);
             } else {
                 Long next = blocks.ceilingKey(at / BLOCK_BYTES);
                 long until = next == null ? position + total : Math.min(position + total, next * BLOCK_BYTES);
@@ -67,27 +67,27 @@ final class ScratchFile {
 
     /** Reads from the underlying file, padding with zeros beyond its end. */
     private void readOriginal(Disk.@Nullable File file, ByteBuffer target, long at, int length) throws IOException {
-        int there = file == null ? 0 : (int) Math.max(0, Math.min(length, originalBytes - at));
-        if (file != null && there > 0) {
-            ByteBuffer part = target.slice(target.position(), there);
-            there = file.read(part, at);
+        int available = file == null ? 0 : (int) Math.max(0, Math.min(length, originalBytes - at));
+        if (file != null && available > 0) {
+            ByteBuffer slice = target.slice(target.position(), available);
+            available = file.read(slice, at);
         }
-        target.position(target.position() + there);
-        target.put(new byte[length - there]);
+        target.position(target.position() + available);
+        target.put(new byte[length - available]);
     }
 
     private synchronized void write(Disk.@Nullable File file, ByteBuffer source, long position) throws IOException {
         long at = position;
         while (source.hasRemaining()) {
-            int within = (int) (at % BLOCK_BYTES);
-            int length = Math.min(source.remaining(), BLOCK_BYTES - within);
+            int offset = (int) (at % BLOCK_BYTES);
+            int length = Math.min(source.remaining(), BLOCK_BYTES - offset);
             byte[] block = blocks.get(at / BLOCK_BYTES);
             if (block == null) {
                 ByteBuffer before = ByteBuffer.allocate(BLOCK_BYTES);
-                readOriginal(file, before, at - within, BLOCK_BYTES);
+                readOriginal(file, before, at - offset, BLOCK_BYTES);
                 block = before.array();
             }
-            source.get(block, within, length);
+            source.get(block, offset, length);
             blocks.put(at / BLOCK_BYTES, block);
             at += length;
         }
@@ -109,10 +109,10 @@ final class ScratchFile {
     }
 
     /** An open handle to the file. */
-    private final class Opened implements Disk.File {
+    private final class Handle implements Disk.File {
         private final Disk.@Nullable File file;
 
-        Opened(Disk.@Nullable File file) {
+        Handle(Disk.@Nullable File file) {
             this.file = file;
         }
 

@@ -13,24 +13,24 @@ import org.jspecify.annotations.Nullable;
  * Opens files for direct I/O ({@code O_DIRECT}) where the operating system and the disk support it. Used for log writes
  * and one-time reads. Direct I/O saves a copy and a page allocation per page, and evicts nothing from the page cache.
  */
-final class FileDiskBlocks {
+final class FileDiskDirectIo {
     /**
      * The system property that disables direct I/O when {@code false}, for file systems that only claim to support it.
      */
-    private static final String SWITCH = "pando.uncachedWriting";
+    private static final String PROPERTY = "pando.uncachedWriting";
 
-    private static final boolean IS_WANTED = !"false".equals(System.getProperty(SWITCH));
+    private static final boolean IS_ENABLED = !"false".equals(System.getProperty(PROPERTY));
 
     /** The last directory found to have a compatible block size. Cached because the check scans all mounts. */
-    private volatile @Nullable Path fitting;
+    private volatile @Nullable Path compatibleFolder;
 
     /** Opens a file for direct I/O. Returns null if that is not possible; the caller then opens the file normally. */
-    @Nullable FileChannel open(Path path, StandardOpenOption use) throws IOException {
-        if (!IS_WANTED) {
+    @Nullable FileChannel open(Path path, StandardOpenOption mode) throws IOException {
+        if (!IS_ENABLED) {
             return null;
         }
         try {
-            return doBlocksFit(path) ? FileChannel.open(path, use, ExtendedOpenOption.DIRECT) : null;
+            return isBlockSizeCompatible(path) ? FileChannel.open(path, mode, ExtendedOpenOption.DIRECT) : null;
         } catch (NoSuchFileException e) {
             throw e;
         } catch (IOException | UnsupportedOperationException e) {
@@ -38,13 +38,13 @@ final class FileDiskBlocks {
         }
     }
 
-    private boolean doBlocksFit(Path file) throws IOException {
+    private boolean isBlockSizeCompatible(Path file) throws IOException {
         Path folder = file.getParent();
-        if (folder != null && folder.equals(fitting)) {
+        if (folder != null && folder.equals(compatibleFolder)) {
             return true;
         }
-        boolean doFit = Disk.BLOCK_BYTES % Files.getFileStore(file).getBlockSize() == 0;
-        fitting = doFit ? folder : null;
-        return doFit;
+        boolean isCompatible = Disk.BLOCK_BYTES % Files.getFileStore(file).getBlockSize() == 0;
+        compatibleFolder = isCompatible ? folder : null;
+        return isCompatible;
     }
 }

@@ -8,23 +8,23 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /** A read-only file that is read in whole blocks with direct I/O. */
-final class FileDiskUncached implements Disk.File {
+final class FileDiskDirectFile implements Disk.File {
     private static final int BUFFER_BYTES = 256 << 10;
 
     /** A buffer pool, because off-heap memory is freed late. Large enough for concurrent readers of several members. */
-    private static final Queue<ByteBuffer> SPARES = new ArrayBlockingQueue<>(8);
+    private static final Queue<ByteBuffer> POOL = new ArrayBlockingQueue<>(8);
 
     private final FileChannel channel;
 
     /** Aligned to a block boundary. Guarded by this. */
     private final ByteBuffer blocks;
 
-    FileDiskUncached(FileChannel channel) {
+    FileDiskDirectFile(FileChannel channel) {
         this.channel = channel;
-        ByteBuffer spare = SPARES.poll();
-        this.blocks = spare == null
+        ByteBuffer pooled = POOL.poll();
+        this.blocks = pooled == null
                 ? ByteBuffer.allocateDirect(BUFFER_BYTES + Disk.BLOCK_BYTES).alignedSlice(Disk.BLOCK_BYTES)
-                : spare;
+                : pooled;
     }
 
     @Override
@@ -53,7 +53,7 @@ final class FileDiskUncached implements Disk.File {
     public synchronized void close() throws IOException {
         if (channel.isOpen()) {
             channel.close();
-            SPARES.offer(blocks);
+            POOL.offer(blocks);
         }
     }
 
