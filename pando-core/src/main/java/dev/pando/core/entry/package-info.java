@@ -1,7 +1,7 @@
 /**
  * Log entries and their encoding, which is the same on disk and on the wire.
  *
- * <p>This package is internal. It is exported only for Pando's other modules.
+ * <p>This package is internal, except for the types that the API and the extension points mention.
  */
 @NullMarked
 package dev.pando.core.entry;

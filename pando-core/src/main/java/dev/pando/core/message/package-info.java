@@ -1,7 +1,7 @@
 /**
  * The Raft messages that members exchange.
  *
- * <p>This package is internal. It is exported only for Pando's other modules.
+ * <p>This package is internal, except for the types that the API and the extension points mention.
  */
 @NullMarked
 package dev.pando.core.message;
