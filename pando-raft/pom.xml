@@ -88,5 +88,19 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>packages</id>
+      <build>
+        <plugins>
+          <!-- The published Javadoc omits the packages that are exported only to named modules. -->
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <excludePackageNames>dev.pando.backup,dev.pando.client,dev.pando.client.connection,dev.pando.internal,dev.pando.runtime.bootstrap,dev.pando.runtime.env,dev.pando.runtime.repair,dev.pando.runtime.local</excludePackageNames>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -1,0 +1,68 @@
+package dev.pando.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks that the POMs keep internal packages out of the published Javadoc, and the types that users need in it. */
+final class PublishedJavadocTest {
+    private static final String CONFIGURATION = "profiles/profile/build/plugins/plugin/configuration/";
+    private static final String LABEL = "This package is internal";
+    private static final Pattern QUALIFIED_EXPORT = Pattern.compile("exports ([\\w.]+)\\s+to\\s");
+
+    @Test
+    void exactlyTheInternalPackagesAreOmitted() throws IOException {
+        for (String module : List.of("pando-storage", "pando-transport", "pando-raft")) {
+            Project project = project(module);
+            assertThat(project.text(CONFIGURATION + "excludePackageNames").split(",", -1))
+                    .containsExactlyInAnyOrderElementsOf(internalPackages(sources(project)));
+        }
+    }
+
+    @Test
+    void theCoreDocumentsTheTypesThatUsersNeed() {
+        Project core = project("pando-core");
+        List<String> included = core.texts(CONFIGURATION + "sourceFileIncludes/include");
+        assertThat(included)
+                .filteredOn(file -> !file.contains("*"))
+                .allSatisfy(file -> assertThat(sources(core).resolve(file)).exists())
+                .map(file -> Path.of(file).getFileName().toString())
+                .contains("MemberId.java", "ClusterId.java", "Reconfiguration.java", "Change.java", "Server.java")
+                .doesNotContain("RaftCore.java");
+    }
+
+    /** Returns the packages that are labelled internal or exported only to named modules. */
+    private static List<String> internalPackages(Path sources) throws IOException {
+        List<String> packages = new ArrayList<>();
+        Matcher export = QUALIFIED_EXPORT.matcher(Files.readString(sources.resolve("module-info.java")));
+        while (export.find()) {
+            packages.add(export.group(1));
+        }
+        try (Stream<Path> files = Files.walk(sources)) {
+            for (Path file : files.toList()) {
+                if (file.endsWith("package-info.java") && Files.readString(file).contains(LABEL)) {
+                    Path folder = sources.relativize(file.getParent());
+                    packages.add(folder.toString().replace(File.separatorChar, '.'));
+                }
+            }
+        }
+        return packages;
+    }
+
+    private static Project project(String module) {
+        return Project.in(Project.root().folder().resolve(module));
+    }
+
+    private static Path sources(Project project) {
+        return project.folder().resolve("src/main/java");
+    }
+}
