@@ -84,17 +84,17 @@ final class PlainEndpoints {
     }
 
     private static void problem(Exchange exchange) {
-        Problem problem = Problem.named(exchange.parameter()).orElseThrow(() -> noFile(exchange.parameter()));
+        Problem problem = Problem.named(exchange.parameter()).orElseThrow(() -> notFound(exchange));
         exchange.respond(200, problem.title() + " (status " + problem.status() + ").\n" + problem.whatToDo() + "\n");
     }
 
     private static void answerFile(Exchange exchange, String file) {
         if (!FILE.matcher(file).matches()) {
-            throw noFile(file);
+            throw notFound(exchange);
         }
         try (InputStream in = PlainEndpoints.class.getResourceAsStream(file)) {
             if (in == null) {
-                throw noFile(file);
+                throw notFound(exchange);
             }
             String ending = file.substring(file.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
             exchange.respond(200, TYPES.getOrDefault(ending, Exchange.BYTES), in.readAllBytes());
@@ -103,7 +103,8 @@ final class PlainEndpoints {
         }
     }
 
-    private static ProblemException noFile(String file) {
-        return new ProblemException(Problem.NOT_FOUND, "Not found: " + Exchange.brief(file) + ".");
+    private static ProblemException notFound(Exchange exchange) {
+        String path = String.valueOf(exchange.request().getHttpURI().getPath());
+        return new ProblemException(Problem.NOT_FOUND, "Not found: " + Exchange.brief(path) + ".");
     }
 }

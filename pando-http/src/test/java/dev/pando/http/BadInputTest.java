@@ -64,8 +64,9 @@ class BadInputTest {
         POST   | /leadership              | {"to": "x"}                 | 400 | not a member id
         POST   | /leadership              | {}                          | 409 | voter
         GET    | /metrics                 |                             | 409 | without metrics
-        GET    | /health/dead             |                             | 404 | Not found:
-        GET    | /problems/none           |                             | 404 | Not found:
+        GET    | /health/dead             |                             | 404 | Not found: /health/dead.
+        GET    | /.hidden                 |                             | 404 | Not found: /.hidden.
+        GET    | /problems/none           |                             | 404 | Not found: /problems/none.
         GET    | /%ff                     |                             | 400 | UTF-8
         """)
     void isRefusedWithAReason(String method, String path, String body, int status, String reason) {
