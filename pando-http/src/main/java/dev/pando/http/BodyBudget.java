@@ -30,8 +30,8 @@ final class BodyBudget {
                 held.addAndGet(bytes - now);
                 throw new ProblemException(
                         Problem.OVERLOADED,
-                        "Other request bodies already use " + others + " bytes of the " + maxBytes
-                                + " bytes that this member buffers.");
+                        "Cannot buffer " + now + " bytes of this request body: other requests already use " + others
+                                + " of the " + maxBytes + " bytes that this member allows for request bodies.");
             }
             bytes = now;
         }

@@ -9,7 +9,7 @@ import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 
-/** The server's connector, which creates a {@link ClientEndPoint} for each connection. */
+/** The HTTP server's Jetty connector, which creates a {@link ClientEndPoint} for each connection. */
 final class ClientConnector extends ServerConnector {
     private final Connections connections;
 

@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Coalesces concurrent calls into one request, and caches its result briefly. Thread-safe. */
+/** Lets concurrent callers share one asynchronous request, and caches its result briefly. Thread-safe. */
 final class CoalescedRequest<T> {
     private final Supplier<CompletableFuture<T>> request;
     private final long freshNanos;

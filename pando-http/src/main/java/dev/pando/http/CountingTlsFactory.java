@@ -10,7 +10,7 @@ import org.eclipse.jetty.server.SslConnectionFactory;
 
 /**
  * Creates TLS connections that report the plaintext bytes received to their {@link ClientEndPoint}. Without TLS, the
- * endpoint counts them itself.
+ * endpoint counts the bytes itself.
  */
 final class CountingTlsFactory extends SslConnectionFactory {
     CountingTlsFactory(ReloadingTlsContext certificates, String protocol) {

@@ -13,8 +13,9 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams committed entries to one client, from a given index. Older entries are read from the log for this client, one
- * chunk at a time as the client consumes them. At the end of the log, all clients share one {@link SharedTail}.
+ * Streams committed Raft log entries to one HTTP client, from a given index. Older entries are read from the log for
+ * this client, one chunk at a time as the client consumes them. At the end of the log, all clients share one
+ * {@link SharedTail}.
  */
 final class EntryStream implements StreamingResponse.Source {
     private static final int PIECE_BYTES = 64 << 10;
@@ -161,7 +162,7 @@ final class EntryStream implements StreamingResponse.Source {
                     .schedule(
                             () -> reserved.completeExceptionally(new ProblemException(
                                     Problem.OVERLOADED,
-                                    "Too many clients are reading older entries from this member; try"
+                                    "Too many clients are reading older log entries from this member; try"
                                             + " another member.")),
                             service.timeoutMs(),
                             TimeUnit.MILLISECONDS);

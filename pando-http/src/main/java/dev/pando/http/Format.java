@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.ByteArrayOutputStream;
 
-/** The wire format of a stream of JSON objects. */
+/** The wire format of a streaming response, which is a sequence of JSON objects. */
 enum Format {
     /** Newline-delimited JSON. */
     LINES(Exchange.LINES) {

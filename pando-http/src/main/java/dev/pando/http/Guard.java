@@ -12,9 +12,10 @@ import org.eclipse.jetty.server.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates requests and enforces the same-origin policy. A request needs the token or a trusted certificate. If
- * neither a token nor TLS is configured, any process on this host is allowed. Pages from other origins are always
- * rejected, including through DNS rebinding, and cannot embed the console in a frame.
+ * Authenticates requests and enforces the same-origin policy. A request needs the configured bearer token or a trusted
+ * client certificate. If neither a token nor TLS is configured, any process on this host is allowed. Requests by web
+ * pages of other origins are always rejected, including through DNS rebinding, and those pages cannot embed the web
+ * console in a frame.
  */
 final class Guard {
     private static final String BEARER = "Bearer ";
@@ -68,7 +69,9 @@ final class Guard {
         String site = request.getHeaders().get("Sec-Fetch-Site");
         boolean isForeign = "cross-site".equals(site) || "same-site".equals(site);
         if (isForeign && !isLinkToPage(request)) {
-            throw new ProblemException(Problem.FOREIGN_PAGE, "Cross-site requests are not allowed.");
+            throw new ProblemException(
+                    Problem.FOREIGN_PAGE,
+                    "Requests from pages of other sites are not allowed (Sec-Fetch-Site: " + site + ").");
         }
         String name = PORT.matcher(named).replaceFirst("");
         if (isAuthenticationOff()
@@ -76,8 +79,9 @@ final class Guard {
                 && !(name.equals(ownHost) && !ownHost.isEmpty())) {
             throw new ProblemException(
                     Problem.FOREIGN_PAGE,
-                    "This server has no token, so the Host header must be localhost or an IP address, not '"
-                            + Exchange.brief(name) + "'.");
+                    "The Host header '" + Exchange.brief(name) + "' is rejected to prevent DNS rebinding, because this"
+                            + " server has no authentication. Connect to localhost or an IP address, or set a token"
+                            + " with --http-token-file (in Java, HttpOptions.token).");
         }
     }
 
@@ -126,10 +130,10 @@ final class Guard {
         if (wrongTokens.areTooMany(sender)) {
             throw new ProblemException(
                     Problem.TOO_MANY_REQUESTS,
-                    "The token is invalid, and too many invalid tokens have come from " + sender + ".");
+                    "The bearer token is invalid, and too many invalid tokens have come from " + sender + ".");
         }
         wrongTokens.add(sender);
-        throw new ProblemException(Problem.TOKEN_NEEDED, "The token is invalid.");
+        throw new ProblemException(Problem.TOKEN_NEEDED, "The bearer token is invalid.");
     }
 
     private boolean hasToken(Request request) {

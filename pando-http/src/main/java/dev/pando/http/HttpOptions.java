@@ -74,8 +74,9 @@ public final class HttpOptions {
     public HttpOptions token(String token) {
         boolean isVisible = token.chars().allMatch(c -> c > ' ' && c < 127);
         if (token.length() < MIN_TOKEN_LENGTH || token.length() > MAX_TOKEN_LENGTH || !isVisible) {
-            throw new IllegalArgumentException("A token must have " + MIN_TOKEN_LENGTH + " to " + MAX_TOKEN_LENGTH
-                    + " printable ASCII characters and no spaces; this one has " + token.length() + " characters.");
+            throw new IllegalArgumentException("A bearer token must have " + MIN_TOKEN_LENGTH + " to "
+                    + MAX_TOKEN_LENGTH + " printable ASCII characters and no spaces; this one has " + token.length()
+                    + " characters.");
         }
         return new HttpOptions(token, tls, map, metrics, maxFollowers, timeout, tuning);
     }
@@ -115,7 +116,8 @@ public final class HttpOptions {
      */
     public HttpOptions timeout(Duration limit) {
         if (limit.toMillis() < 1) {
-            throw new IllegalArgumentException("The timeout must be at least 1 ms.");
+            throw new IllegalArgumentException(
+                    "The HTTP request timeout must be at least 1 ms, not " + limit.toMillis() + " ms.");
         }
         return new HttpOptions(token, tls, map, metrics, maxFollowers, limit, tuning);
     }

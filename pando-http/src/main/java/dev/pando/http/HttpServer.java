@@ -157,11 +157,12 @@ public final class HttpServer implements AutoCloseable {
             }
             if (options.token() == null) {
                 throw new StartException("Serving HTTP on the non-loopback address '" + listen
-                        + "' requires a token or TLS. Configure one of them, or listen on :" + address.port() + ".");
+                        + "' requires a token or TLS. Set --http-token-file or --tls-cert (in Java, HttpOptions.token"
+                        + " or HttpOptions.tls), or listen on loopback only with ':" + address.port() + "'.");
             }
             log.warn(
-                    "The HTTP server at {} does not use TLS: anyone who can see the traffic can steal the token"
-                            + " and control the cluster.",
+                    "The HTTP server at {} does not use TLS: anyone who can see the traffic can steal the bearer"
+                            + " token and control the cluster.",
                     listen);
         } catch (UnknownHostException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);

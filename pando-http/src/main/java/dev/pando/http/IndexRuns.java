@@ -6,7 +6,7 @@ import dev.pando.Appended;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The log positions of a sequence of appends, stored as runs of consecutive indexes. Not thread-safe. */
+/** The Raft log indexes and terms of a sequence of appends, stored as runs of consecutive indexes. Not thread-safe. */
 final class IndexRuns {
     private static final int MAX_RUNS = 10_000;
 

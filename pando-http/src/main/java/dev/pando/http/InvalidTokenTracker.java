@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Counts recent invalid tokens per address, so that responses to repeat offenders can be delayed. Thread-safe. */
+/**
+ * Counts recent invalid bearer tokens per client address, so that responses to repeat offenders can be delayed.
+ * Thread-safe.
+ */
 final class InvalidTokenTracker {
     static final int MAX_WRONG = 10;
     private static final int MAX_ADDRESSES = 10_000;

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A numbered JSON object, encoded once and shared by all streams. It is stored as a Server-Sent Event, and its
- * newline-delimited form is a slice of the same bytes.
+ * A log entry or event as a JSON object with its index or id, encoded once and shared by all streaming responses. It is
+ * stored as a Server-Sent Event, and its newline-delimited form is a slice of the same bytes.
  *
  * @param event the encoded event; must not be modified
  * @param json the offset of the JSON object in {@code event}

@@ -126,9 +126,9 @@ final class LineAppends {
             return new ProblemException(
                     Problem.OVERLOADED, limit + "the member was too overloaded to accept another entry.");
         }
-        return ProblemException.of(new OutcomeUnknownException(
-                limit + "nothing was committed. The entries already sent may be in the log, or may still be"
-                        + " committed."));
+        return ProblemException.of(new OutcomeUnknownException(limit
+                + "no further entry of this request was committed. The entries already sent may have been committed,"
+                + " or may still be."));
     }
 
     /** Resumes reading after back-pressure. The pause does not count against the client's transfer rate. */

@@ -74,7 +74,8 @@ final class LineSplitter {
         }
         boolean isComplete = searched < end || (isLast && begin < end);
         if (searched - begin > maxBytes) {
-            throw new ProblemException(Problem.TOO_LARGE, "A line exceeds the limit of " + maxBytes + " bytes.");
+            throw new ProblemException(
+                    Problem.TOO_LARGE, "A line of the request body exceeds the limit of " + maxBytes + " bytes.");
         }
         if (!isComplete) {
             return null;

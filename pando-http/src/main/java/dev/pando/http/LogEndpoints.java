@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The {@code /log} endpoints, which append to the log and read from it. */
+/** The {@code /log} endpoints, which append to the Raft log and read from it. */
 final class LogEndpoints {
     /** Maximum size of a multi-line body that has an {@code Idempotency-Key}. */
     private static final int MAX_NUMBERED_BODY = 16 << 20;
@@ -39,7 +39,8 @@ final class LogEndpoints {
         if (service.map().isPresent()) {
             throw new ProblemException(
                     Problem.NOT_SERVED,
-                    "This cluster runs a replicated map, so direct appends to the log are not allowed." + " Use /map.");
+                    "This cluster runs a replicated key-value map, so clients cannot append to the Raft log directly."
+                            + " Write with PUT /map/KEY instead.");
         }
         Optional<SessionEndpoints.Numbered> numbered = SessionEndpoints.numbered(exchange, service.member());
         boolean isMany = exchange.contentType().equals(Exchange.LINES);

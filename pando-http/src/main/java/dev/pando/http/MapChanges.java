@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Notifies map watchers of changes. The state machine reports only which keys changed. Their values are read
- * afterwards, in sequential rounds, so every watcher receives the latest value last but may skip intermediate values.
- * Thread-safe.
+ * Notifies each {@link MapWatcher} of changes to the replicated key-value map. The map's state machine reports only
+ * which keys changed. Their values are read afterwards, in sequential rounds, so every watcher receives the latest
+ * value last but may skip intermediate values. Thread-safe.
  */
 final class MapChanges {
     private final ReplicatedMap map;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The {@code /map} endpoints, which are available if the member runs a replicated map. */
+/** The {@code /map} endpoints, which are available if the member runs a replicated key-value map. */
 final class MapEndpoints {
     private static final Pattern VERSION = Pattern.compile("\"([0-9]{1,18})\"");
     private static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
@@ -37,8 +37,10 @@ final class MapEndpoints {
 
     private ServedMap served() {
         return service.map()
-                .orElseThrow(() ->
-                        new ProblemException(Problem.NOT_SERVED, "This cluster was started without a map. Use /log."));
+                .orElseThrow(() -> new ProblemException(
+                        Problem.NOT_SERVED,
+                        "This server does not serve a replicated key-value map. Use /log, or start every member of a"
+                                + " new cluster with --map NAME (in Java, HttpOptions.map)."));
     }
 
     private ReplicatedMap map() {
@@ -158,7 +160,7 @@ final class MapEndpoints {
         if (!update.done()) {
             throw new ProblemException(
                             Problem.VERSION_MISMATCH,
-                            "'" + Exchange.brief(key) + "' "
+                            "The condition failed: the key '" + Exchange.brief(key) + "' "
                                     + (update.version() == NONE
                                             ? "has no value."
                                             : "has version " + update.version() + "."))
@@ -168,7 +170,7 @@ final class MapEndpoints {
     }
 
     private static ProblemException noValue(String key) {
-        return new ProblemException(Problem.NO_VALUE, "'" + Exchange.brief(key) + "' has no value.");
+        return new ProblemException(Problem.NO_VALUE, "The key '" + Exchange.brief(key) + "' has no value.");
     }
 
     /** Returns the version that a conditional write expects, or {@link #ANY} or {@link #NONE}. */

@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Streams map changes to one client. A slow client receives only the latest value of each key. */
+/**
+ * Streams changes of the replicated key-value map to one HTTP client. A slow client receives only the latest value of
+ * each key.
+ */
 final class MapWatcher implements StreamingResponse.Source {
     private static final int MAX_KEYS = 10_000;
     private static final long MAX_BYTES = 16 << 20;
@@ -74,7 +77,7 @@ final class MapWatcher implements StreamingResponse.Source {
             if (pending.size() > MAX_KEYS || (pendingBytes > MAX_BYTES && pending.size() > 1)) {
                 failure = new ProblemException(
                         Problem.OVERLOADED,
-                        "The client was too slow to keep up with the changes. Read the keys you need,"
+                        "The watch ended because the client read the map's changes too slowly. Read the keys you need,"
                                 + " then watch again.");
                 pending.clear();
             }
@@ -87,8 +90,8 @@ final class MapWatcher implements StreamingResponse.Source {
         synchronized (this) {
             failure = new ProblemException(
                     Problem.COMPACTED,
-                    "The member installed a snapshot, so changes may have been missed. Read the keys"
-                            + " you need, then watch again.");
+                    "The watch ended because the member installed a snapshot, which may have skipped changes to the"
+                            + " map. Read the keys you need, then watch again.");
         }
         outflow().iterate();
     }

@@ -77,7 +77,8 @@ final class MemberEndpoints {
         return status.members().stream()
                 .filter(each -> each.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> new ProblemException(Problem.NOT_FOUND, "There is no member " + id + "."));
+                .orElseThrow(() -> new ProblemException(
+                        Problem.NOT_FOUND, "There is no member " + id + "; GET /members lists the members."));
     }
 
     /** Removes a member. Succeeds if the member is already absent. */

@@ -42,7 +42,7 @@ final class MinimumRate {
             throw new ProblemException(
                     Problem.TOO_SLOW,
                     bytes + " bytes of the request body arrived in " + TimeUnit.NANOSECONDS.toSeconds(tookNanos)
-                            + " s, which is too slow.");
+                            + " s; the minimum rate is " + (MIN_BYTES_PER_SECOND >> 10) + " KiB/s.");
         }
     }
 }

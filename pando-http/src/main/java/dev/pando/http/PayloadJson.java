@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Parses a payload to append: {@code {"payload": "text"}} or {@code {"payloadBase64": "/wA="}}. */
+/**
+ * Parses the JSON form of a payload to append to the Raft log: {@code {"payload": "text"}} or {@code {"payloadBase64":
+ * "/wA="}}.
+ */
 final class PayloadJson {
     private PayloadJson() {}
 

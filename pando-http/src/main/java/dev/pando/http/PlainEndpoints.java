@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** The endpoints for health probes, metrics, the console, the OpenAPI document and problem descriptions. */
+/**
+ * The endpoints for health probes, metrics, the web console, the OpenAPI document and the description of each
+ * {@link Problem}.
+ */
 final class PlainEndpoints {
     private static final String CONSOLE = "console/";
     private static final Pattern FILE = Pattern.compile("([A-Za-z0-9_-][A-Za-z0-9._-]*/)*[A-Za-z0-9_-][A-Za-z0-9._-]*");
@@ -74,8 +77,9 @@ final class PlainEndpoints {
     }
 
     private void metrics(Exchange exchange) {
-        String text = metrics.orElseThrow(
-                        () -> new ProblemException(Problem.NOT_SERVED, "This server was started without metrics."))
+        String text = metrics.orElseThrow(() -> new ProblemException(
+                        Problem.NOT_SERVED,
+                        "This server was started without metrics. Enable them with HttpOptions.metrics."))
                 .get();
         exchange.respond(
                 200,

@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded buffer of recent, consecutively numbered JSON objects, with the streams that wait for more. Each object is
- * encoded once for all streams. Thread-safe.
+ * A bounded buffer of the most recent log entries or events, each as a {@link Line}. It also tracks the streaming
+ * responses that wait for the next one. Each line is encoded once for all streams. Thread-safe.
  */
 final class RecentLines {
     /** Number of waiting streams that one task wakes. */

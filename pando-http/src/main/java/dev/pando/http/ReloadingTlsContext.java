@@ -20,7 +20,8 @@ import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
  * The HTTP server's TLS context. Uses the same kind of certificate, key and CA files as the member's own port, and
- * reloads them when they change. A client without a certificate may connect, but then needs a token. Thread-safe.
+ * reloads them when they change. A client without a certificate may connect, but then needs the bearer token.
+ * Thread-safe.
  */
 final class ReloadingTlsContext extends SslContextFactory.Server {
     /** TLS session attribute that caches the credentials against which the client's certificate was verified. */

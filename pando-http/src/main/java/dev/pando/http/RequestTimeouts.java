@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Applies a timeout to calls to the member. One periodic scan checks all calls, because a timer per request would wake
- * a thread for each. Thread-safe.
+ * Applies a timeout to the calls that HTTP requests make to the member. One periodic scan checks all calls, because a
+ * timer per request would wake a thread for each. Thread-safe.
  */
 final class RequestTimeouts {
     private final long timeoutMs;

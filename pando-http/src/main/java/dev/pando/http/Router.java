@@ -150,7 +150,8 @@ final class Router extends Handler.Abstract.NonBlocking {
         }
         String name = decoded == null ? null : utf8(decoded.getBytes(StandardCharsets.ISO_8859_1));
         if (name == null) {
-            throw ProblemException.invalid("The path is not valid percent-encoded UTF-8.");
+            throw ProblemException.invalid(
+                    "'" + Exchange.brief(text) + "' in the request path is not valid percent-encoded UTF-8.");
         }
         return name;
     }

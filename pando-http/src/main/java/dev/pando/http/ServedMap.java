@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated map that an {@link HttpServer} serves and whose changes it streams to watchers. Register it with the
- * member's options before starting the member, then pass it to the server's options:
+ * A replicated key-value map that an {@link HttpServer} serves and whose changes it streams to watchers. Register it
+ * with the member's options before starting the member, then pass it to the server's options:
  *
  * <pre>{@code
  * ServedMap settings = new ServedMap("settings");

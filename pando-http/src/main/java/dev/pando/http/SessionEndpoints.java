@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The {@code /sessions} endpoints. Requests are numbered within a session, so that retries are deduplicated. */
+/**
+ * The {@code /sessions} endpoints. A client opens a session and sends its id and a sequence number with each write, in
+ * the {@code Idempotency-Key} header, so that retries are deduplicated.
+ */
 final class SessionEndpoints {
     private static final Duration TIME_TO_LIVE = Duration.ofMinutes(15);
     private static final String HEADER = "Idempotency-Key";

@@ -7,8 +7,8 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and encodes newly committed entries once for all streams that follow the log, so that thousands of streams cost
- * the member no more than one. Reads nothing while there are no streams. Thread-safe.
+ * Reads and encodes newly committed entries once for all streaming responses that follow the Raft log, so that
+ * thousands of streams cost the member no more than one. Reads nothing while there are no streams. Thread-safe.
  */
 final class SharedTail {
     private static final int MAX_LINES = 10_000;

@@ -36,7 +36,7 @@ final class StatusCache {
                         status, member.self().id(), member.log().syncs())));
     }
 
-    /** Streams the status to one client at a fixed interval. A slow client receives only the latest status. */
+    /** Streams the cluster status to one client at a fixed interval. A slow client receives only the latest status. */
     final class Watch implements StreamingResponse.Source {
         private final Format format;
         private final long everyMs;

@@ -48,10 +48,10 @@ class BadInputTest {
         POST   | /log                     | nonsense                    | 400 | Invalid payload
         PUT    | /log                     | x                           | 405 | supports POST, GET, not PUT
         PUT    | /sessions/nonsense       |                             | 400 | 'nonsense' is not a valid session id
-        GET    | /map                     |                             | 409 | started without a map
-        GET    | /map/a                   |                             | 409 | started without a map
-        PUT    | /map/a                   | x                           | 409 | started without a map
-        DELETE | /map/a                   |                             | 409 | started without a map
+        GET    | /map                     |                             | 409 | with --map NAME
+        GET    | /map/a                   |                             | 409 | with --map NAME
+        PUT    | /map/a                   | x                           | 409 | with --map NAME
+        DELETE | /map/a                   |                             | 409 | with --map NAME
         GET    | /status?local=1          |                             | 400 | 'local' must be true or false
         GET    | /members/12              |                             | 400 | not a member id
         GET    | /members/00000000000000000000000000000001 |            | 404 | There is no member
@@ -63,7 +63,7 @@ class BadInputTest {
         POST   | /reconfiguration         | {"delete": []}              | 400 | Unknown field 'delete'
         POST   | /leadership              | {"to": "x"}                 | 400 | not a member id
         POST   | /leadership              | {}                          | 409 | voter
-        GET    | /metrics                 |                             | 409 | without metrics
+        GET    | /metrics                 |                             | 409 | with HttpOptions.metrics
         GET    | /health/dead             |                             | 404 | Not found: /health/dead.
         GET    | /.hidden                 |                             | 404 | Not found: /.hidden.
         GET    | /problems/none           |                             | 404 | Not found: /problems/none.

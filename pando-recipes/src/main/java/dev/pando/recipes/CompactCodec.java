@@ -24,7 +24,7 @@ abstract class CompactCodec<T> implements Codec<T> {
         try {
             write(value, new DataOutputStream(bytes));
         } catch (IOException e) {
-            throw new IllegalArgumentException("Cannot encode the value: " + e, e);
+            throw new IllegalArgumentException("Cannot encode a recipe's command or result: " + e, e);
         }
         return bytes.toByteArray();
     }
@@ -39,7 +39,8 @@ abstract class CompactCodec<T> implements Codec<T> {
             }
             return value;
         } catch (IOException e) {
-            throw new IllegalArgumentException("Cannot decode the value: " + e, e);
+            throw new IllegalArgumentException(
+                    "Cannot decode " + bytes.length + " bytes as a recipe's command or result: " + e, e);
         }
     }
 }

@@ -4,7 +4,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/** The commands and queries of a counter. */
+/** The commands and queries of a {@link ReplicatedCounter}. */
 sealed interface CounterCommand {
     CompactCodec<CounterCommand> CODEC = new Format();
 

@@ -31,7 +31,8 @@ final class CounterMachine implements StateMachine<CounterCommand, CounterComman
         try {
             return Math.addExact(value, delta);
         } catch (ArithmeticException e) {
-            throw new CommandRejectedException(value + " + " + delta + " is more than 64 bits hold.");
+            throw new CommandRejectedException(
+                    "Adding " + delta + " to the counter's value " + value + " would overflow a 64-bit integer.");
         }
     }
 

@@ -1,6 +1,8 @@
 package dev.pando.recipes;
 
-/** Helpers for durations and deadlines, in milliseconds of replicated time. */
+/**
+ * Helpers for durations and deadlines, in milliseconds of replicated time ({@link dev.pando.CommandContext#timeMs}).
+ */
 final class Deadlines {
     /** A deadline that is never reached. */
     static final long NEVER = Long.MAX_VALUE;
@@ -10,7 +12,7 @@ final class Deadlines {
     /** Validates a duration supplied by a caller. */
     static long duration(long ms) {
         if (ms < 1) {
-            throw new IllegalArgumentException("The duration must be at least 1 ms, but was " + ms + " ms.");
+            throw new IllegalArgumentException("A lease or time to live must be at least 1 ms, but was " + ms + " ms.");
         }
         return ms;
     }

@@ -18,10 +18,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from names to values that can expire, with cheap copy-on-write views for snapshots. Names are spread over small
- * sorted buckets by linear hashing (Litwin 1980). Buckets are split or merged one at a time, so their number depends
- * only on the number of names. A view costs one reference per bucket, and a bucket shared with a view is copied before
- * its next modification. The table is not thread-safe; views are.
+ * The table in which the map and lock state machines keep their named values, which can expire. It provides cheap
+ * copy-on-write views for snapshots. Names are spread over small sorted buckets by linear hashing (Litwin 1980).
+ * Buckets are split or merged one at a time, so their number depends only on the number of names. A view costs one
+ * reference per bucket, and a bucket shared with a view is copied before its next modification. The table is not
+ * thread-safe; views are.
  *
  * @param <V> an immutable value type
  */
@@ -185,7 +186,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
             String name = deadlines.first().name();
             V value = find(name);
             if (value == null) {
-                throw new IllegalStateException("'" + name + "' has a deadline and no value.");
+                throw new IllegalStateException("The key '" + name + "' is due to expire but is not in the table.");
             }
             remove(name);
             expired.accept(name, value);
@@ -220,7 +221,8 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         DataInputStream data = new DataInputStream(in);
         int written = data.readUnsignedByte();
         if (written != FORMAT) {
-            throw new IOException("Unsupported snapshot format " + written + "; expected " + FORMAT + ".");
+            throw new IOException("The snapshot of a map, lock or election has format " + written
+                    + ", but this version of Pando reads only format " + FORMAT + ".");
         }
         clear();
         for (long left = Wire.readNumber(data); left > 0; left--) {

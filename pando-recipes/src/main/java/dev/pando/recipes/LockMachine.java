@@ -7,7 +7,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/** The state machine behind {@link ReplicatedLock}. Tokens are log indexes, so they increase across all locks. */
+/**
+ * The state machine behind {@link ReplicatedLock}. Fencing tokens are Raft log indexes, so they increase across all
+ * locks.
+ */
 final class LockMachine implements StateMachine<LockCommand, LockCommand.Result> {
     private final ExpiringTable<LockHolder> holders = new ExpiringTable<>(LockHolder.FORMAT);
 

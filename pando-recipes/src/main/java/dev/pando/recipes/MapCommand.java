@@ -5,7 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The commands and queries of a map. */
+/** The commands and queries of a {@link ReplicatedMap}. */
 sealed interface MapCommand {
     CompactCodec<MapCommand> CODEC = new Format();
 

@@ -5,7 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The commands and queries of a queue. */
+/** The commands and queries of a {@link ReplicatedQueue}. */
 sealed interface QueueCommand {
     CompactCodec<QueueCommand> CODEC = new Format();
 

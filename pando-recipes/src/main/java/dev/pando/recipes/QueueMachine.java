@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine behind {@link ReplicatedQueue}. Ids and tokens are log indexes. A view costs one reference per
- * item.
+ * The state machine behind {@link ReplicatedQueue}. Item ids and lease tokens are Raft log indexes. A point-in-time
+ * view for a snapshot costs one reference per item.
  */
 final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Result> {
     private static final int FORMAT = 1;
@@ -159,7 +159,8 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
         DataInputStream data = new DataInputStream(in);
         int written = data.readUnsignedByte();
         if (written != FORMAT) {
-            throw new IOException("Unsupported snapshot format " + written + "; expected " + FORMAT + ".");
+            throw new IOException("The snapshot of a queue has format " + written
+                    + ", but this version of Pando reads only format " + FORMAT + ".");
         }
         items.clear();
         waiting.clear();

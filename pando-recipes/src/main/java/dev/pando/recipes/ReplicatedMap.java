@@ -213,7 +213,8 @@ public final class ReplicatedMap {
 
     private static long expected(long version) {
         if (version < 0) {
-            throw new IllegalArgumentException("The version must be at least 0, but was " + version + ".");
+            throw new IllegalArgumentException(
+                    "The expected version of a key must be at least 0, but was " + version + ".");
         }
         return version;
     }

@@ -4,7 +4,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Calls the application's watch on the application's executor, so that the state machine does not wait for it. */
+/**
+ * Calls the application's {@link MapWatch} on the application's executor, so that the state machine does not wait for
+ * it.
+ */
 record WatchOnExecutor(MapWatch watch, Executor executor) implements MapWatch {
 
     @Override

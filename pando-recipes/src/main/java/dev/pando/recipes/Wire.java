@@ -90,7 +90,7 @@ final class Wire {
     static byte[] readBytes(DataInput in) throws IOException {
         long length = readNumber(in);
         if (length < 0 || length > MAX_BYTES) {
-            throw new IOException("Invalid length: " + length + " bytes.");
+            throw new IOException("An encoded string or byte array has the invalid length " + length + ".");
         }
         byte[] bytes = new byte[(int) Math.min(length, FIRST_BYTES)];
         in.readFully(bytes);

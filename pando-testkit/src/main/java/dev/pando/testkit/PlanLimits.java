@@ -5,7 +5,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits on the plan that a seed generates. They are used to shrink a failing run and to replay the shrunk run.
+ * Limits on the plan (members, client operations and faults) that a seed generates. They are used to shrink a failing
+ * run and to replay the shrunk run.
  *
  * @param members the maximum number of members, or 0 for no limit
  * @param faults the zero-based numbers of the planned faults to inject, or null for all

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
- * Builds {@link RaftOptions} from the properties. A value that the library rejects is reported with the property's name
- * and origin.
+ * Builds {@link RaftOptions} from {@link PandoProperties}. A value that the library rejects is reported with the
+ * property's name and origin.
  */
 final class ConfiguredOptions {
     private final PandoProperties properties;

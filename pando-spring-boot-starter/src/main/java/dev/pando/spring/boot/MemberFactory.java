@@ -16,7 +16,8 @@ import org.springframework.context.ApplicationEventPublisher;
 
 /**
  * Starts the application's member, and closes it after all beans that depend on it. If the member fails, sets the
- * application's liveness to {@link LivenessState#BROKEN}, so that its supervisor restarts it.
+ * application's liveness to {@link LivenessState#BROKEN}, so that a supervisor such as Kubernetes restarts the
+ * application.
  */
 final class MemberFactory implements FactoryBean<Member>, InitializingBean, DisposableBean {
     private static final Logger log = LoggerFactory.getLogger(MemberFactory.class);
@@ -46,7 +47,7 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
     private void broken(Member stopped, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        log.error("Member {} has stopped. Restart the application.", stopped.self(), cause);
+        log.error("Pando member {} has failed and stopped. Restart the application.", stopped.self(), cause);
         AvailabilityChangeEvent.publish(events, cause, LivenessState.BROKEN);
     }
 
@@ -93,7 +94,7 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
             member.leave();
         } catch (NotDoneException e) {
             log.warn(
-                    "Member {} could not leave the cluster and is shutting down anyway: {}",
+                    "Pando member {} could not leave the cluster and is shutting down anyway: {}",
                     member.self(),
                     e.getMessage());
         }

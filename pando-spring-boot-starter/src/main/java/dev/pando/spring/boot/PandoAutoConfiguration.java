@@ -11,7 +11,10 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** Configures a member bean, unless the application defines its own, and the recipes named in the properties. */
+/**
+ * Configures a {@link dev.pando.Member} bean, unless the application defines its own, and a bean for each recipe
+ * (ready-made state machine) named in {@link PandoProperties}.
+ */
 @AutoConfiguration
 @ConditionalOnProperty(prefix = "pando", name = "enabled", matchIfMissing = true)
 @EnableConfigurationProperties(PandoProperties.class)

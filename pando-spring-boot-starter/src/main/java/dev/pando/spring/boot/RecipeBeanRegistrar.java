@@ -18,8 +18,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Defines a bean for each recipe named in the properties, and registers the recipe with the member. Adds bean
- * definitions before any bean is created, so that recipes can be injected like other beans.
+ * Defines a bean for each recipe (ready-made state machine) named in {@link PandoProperties}, and registers the recipe
+ * with the member. Adds bean definitions before any bean is created, so that recipes can be injected like other beans.
  */
 final class RecipeBeanRegistrar implements BeanDefinitionRegistryPostProcessor {
     private final Environment environment;

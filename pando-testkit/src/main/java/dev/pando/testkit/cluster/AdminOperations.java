@@ -21,7 +21,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends admin operations to members and checks that their responses are truthful. */
+/**
+ * Sends admin operations, such as membership changes, to members and checks the responses against the recorded history.
+ */
 public final class AdminOperations {
     /** An upper bound on how long a leader can delay an admin operation. */
     private static final long LATE_NANOS = 10_000_000_000L;

@@ -1,6 +1,6 @@
 package dev.pando.testkit.cluster;
 
-/** A machine's membership status in the simulated cluster. */
+/** Whether and how a simulated host belongs to the cluster. */
 public enum MembershipStatus {
     /** The member is in the cluster or is joining. If it is down, it will be restarted. */
     MEMBER,

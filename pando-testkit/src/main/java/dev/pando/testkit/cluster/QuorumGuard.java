@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which further faults the cluster can survive. Every configuration that any member may act on must keep a
- * quorum that can come back.
+ * quorum of members that are running or can be restarted.
  */
 public final class QuorumGuard {
     private final Cluster cluster;

@@ -1,8 +1,8 @@
 package dev.pando.testkit.explore;
 
 /**
- * Encodes an action on one member as an int: a kind and an argument. The same action on the same member state always
- * has the same result, so results can be cached by this number.
+ * Encodes an action on one member, such as a message delivery or a crash, as an int that holds a kind and an argument.
+ * The same action on the same member state always has the same result, so results can be cached by that int.
  */
 final class Action {
     private static final int ARGUMENT_BITS = 26;

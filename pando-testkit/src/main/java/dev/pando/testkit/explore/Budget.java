@@ -1,6 +1,9 @@
 package dev.pando.testkit.explore;
 
-/** The counters that track how much of each bound has been used, packed into an int with 4 bits each. */
+/**
+ * The counters that track how much of each of the exploration's {@link Bounds} has been used, packed into an int with 4
+ * bits each.
+ */
 @SuppressWarnings("EnumOrdinal") // bit positions that are only used in memory, never persisted or sent
 enum Budget {
     ENTRIES,

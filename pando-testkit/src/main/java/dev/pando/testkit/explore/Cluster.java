@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The explored cluster: its members, their numbers and their initial states. */
+/** The explored cluster: its members, which are numbered from 0, and their initial states. */
 final class Cluster {
     private static final long GROUP = 7;
     private static final int MUCH = 1 << 30;

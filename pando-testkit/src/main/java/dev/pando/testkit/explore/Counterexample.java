@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Reconstructs the path to a violation by replaying it, since only fingerprints of its states were stored. Member names
- * may be permuted relative to the original path.
+ * Reconstructs the sequence of steps that led the model checker to a violation, by replaying it, since only
+ * fingerprints of its states were stored. Member names may be permuted relative to the original path.
  */
 final class Counterexample {
     private final Model model;

@@ -17,7 +17,7 @@ import java.util.List;
 /**
  * The durable state of one member.
  *
- * @param log the log's number in {@link Logs}; includes the compacted prefix, which only property checks see
+ * @param log the log's id in {@link Logs}; includes the compacted prefix, which only property checks see
  * @param commitIndex the stored commit index hint
  * @param base the index up to which the log is compacted, which is exactly what the snapshot covers
  */

@@ -84,8 +84,8 @@ public final class Exploration {
 
     private void visit(World world, int actor, LocalStep step, int position, int used) {
         steps++;
-        boolean isNews = model.take(world, actor, step, position, used, after);
-        if (isNews && visited.add(model.fingerprints.of(after), current)) {
+        boolean hasEffect = model.take(world, actor, step, position, used, after);
+        if (hasEffect && visited.add(model.fingerprints.of(after), current)) {
             worlds += model.fingerprints.worlds();
             frontier.add(after);
             if (visited.count() % STATES_PER_PROGRESS == 0) {

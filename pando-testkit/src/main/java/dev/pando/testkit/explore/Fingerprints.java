@@ -1,8 +1,8 @@
 package dev.pando.testkit.explore;
 
 /**
- * Computes a world's 64-bit fingerprint, which is the same for worlds that differ only in member names. For each
- * permutation of the names it sums the hashes of the world's parts, and then takes the smallest sum.
+ * Computes the 64-bit fingerprint of a {@link World}, which is the same for worlds that differ only in member names.
+ * For each permutation of the names it sums the hashes of the world's parts, and then takes the smallest sum.
  */
 final class Fingerprints {
     private final LocalSteps locals;

@@ -3,7 +3,10 @@ package dev.pando.testkit.explore;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The FIFO queue of worlds that are waiting to be expanded. Each is stored as a few ints, not as an object. */
+/**
+ * The FIFO queue of global states ({@link World}) whose successors are still to be explored. Each is stored as a few
+ * ints, not as an object.
+ */
 final class Frontier {
     private static final int CHUNK = 1 << 18;
 

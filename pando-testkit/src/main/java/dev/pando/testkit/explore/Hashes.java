@@ -1,6 +1,8 @@
 package dev.pando.testkit.explore;
 
-/** Hashes numbers to pseudo-random values. Fingerprints are sums of these hashes. */
+/**
+ * Hashes the ids of member states, messages and histories to 64 bits. {@link Fingerprints} are sums of these hashes.
+ */
 final class Hashes {
     private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
 

@@ -5,7 +5,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Assigns a number to each distinct history, and stores its hash under each permutation of member names. */
+/**
+ * Interns each distinct {@link History} under an int id, and stores its hash under each permutation of member names.
+ */
 final class Histories {
     private final Permutations permutations;
     private final List<History> histories = new ArrayList<>();

@@ -1,10 +1,10 @@
 package dev.pando.testkit.explore;
 
 /**
- * The global history that the properties need and that no single member knows.
+ * The past leaders and commits of the cluster, which {@link WorldProperties} checks and no single member knows.
  *
  * @param leaders the leader of each term, as its member number plus one, in the 4 bits starting at {@code 4 * term}
- * @param committed the longest log ever known to be committed
+ * @param committed the id in {@link Logs} of the longest log ever known to be committed
  * @param committedIn the term in which each entry was committed, in the 4 bits starting at {@code 4 * index}
  */
 record History(long leaders, int committed, long committedIn) {

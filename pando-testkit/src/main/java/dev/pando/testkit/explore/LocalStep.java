@@ -1,14 +1,15 @@
 package dev.pando.testkit.explore;
 
 /**
- * The result of an action on a member.
+ * The result of applying an {@link Action} to one member of the explored cluster.
  *
- * @param next the number of the member's resulting state
- * @param sent the numbers of the messages that it sends
- * @param news flags for the changes that the global properties must check; see the constants
+ * @param next the id in {@link LocalSteps} of the member's resulting state
+ * @param sent the ids in {@link Messages} of the messages that the member sends
+ * @param changes a bit set of {@link #ELECTED}, {@link #COMMITTED}, {@link #LOG_CHANGED} and {@link #ACKNOWLEDGED},
+ *     which tells {@link WorldProperties} what to check
  */
 @SuppressWarnings("ArrayRecordComponent") // steps are never compared
-record LocalStep(int next, int[] sent, int news) {
+record LocalStep(int next, int[] sent, int changes) {
     static final int ELECTED = 1;
     static final int COMMITTED = 2;
     static final int LOG_CHANGED = 4;
@@ -18,6 +19,6 @@ record LocalStep(int next, int[] sent, int news) {
     static final LocalStep NOTHING = new LocalStep(-1, new int[0], 0);
 
     boolean has(int what) {
-        return (news & what) != 0;
+        return (changes & what) != 0;
     }
 }

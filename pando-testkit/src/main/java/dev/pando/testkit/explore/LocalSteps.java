@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Assigns a number to each distinct member state and caches the result of each action on it. The Raft core is pure, so
- * each result is computed once. A state's equivalent under a permutation of member names is computed by applying the
- * permuted action to the permuted previous state.
+ * Interns each distinct member state under an int id, and caches the result of each action on it. The Raft core is
+ * pure, so each result is computed once. A state's equivalent under a permutation of member names is computed by
+ * applying the permuted action to the permuted previous state.
  */
 final class LocalSteps {
     private static final byte[] PAYLOAD = {1};
@@ -108,7 +108,7 @@ final class LocalSteps {
         }
         Integer next = numbers.get(after);
         return new LocalStep(
-                next != null ? next : addAll(number, action, after), sent, news(before, after, step.sent()));
+                next != null ? next : addAll(number, action, after), sent, changes(before, after, step.sent()));
     }
 
     private Member after(MemberStep step, int action) {
@@ -160,23 +160,23 @@ final class LocalSteps {
         step.step(new Event.Reconfigure(0, Reconfiguration.of(changes).forced()));
     }
 
-    private static int news(Member before, Member after, List<Message> sent) {
-        int news = 0;
+    private static int changes(Member before, Member after, List<Message> sent) {
+        int changes = 0;
         if (after.isLeader && !(before.isLeader && before.core.term() == after.core.term())) {
-            news |= LocalStep.ELECTED;
+            changes |= LocalStep.ELECTED;
         }
         if (after.core.commitIndex() > before.core.commitIndex()) {
-            news |= LocalStep.COMMITTED;
+            changes |= LocalStep.COMMITTED;
         }
         if (after.log != before.log) {
-            news |= LocalStep.LOG_CHANGED;
+            changes |= LocalStep.LOG_CHANGED;
         }
         for (Message message : sent) {
             if (message instanceof Message.AppendResponse response && response.success()) {
-                news |= LocalStep.ACKNOWLEDGED;
+                changes |= LocalStep.ACKNOWLEDGED;
             }
         }
-        return news;
+        return changes;
     }
 
     /** Adds a new state and all states that differ from it only in member names. */

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Interns logs in a tree. Each log is a number, and its parent is the same log without the last entry. Two logs are
- * equal exactly if their numbers are; 0 is the empty log.
+ * Interns each distinct Raft log under an int id. The logs form a tree: a log's parent is the same log without its last
+ * entry. Two logs are equal exactly if their ids are; 0 is the empty log.
  */
 final class Logs {
     static final int EMPTY = 0;

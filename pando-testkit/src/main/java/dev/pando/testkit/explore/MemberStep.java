@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Applies one action to a copy of a member, producing a new member state. Single use.
+ * Applies one {@link Action} to a copy of a member, producing a new member state. Single use.
  *
  * <p>All output of an event is drained from the Raft core immediately, so none stays pending. Time is not part of the
  * state: it passes only within an action, for as long as that action needs.

@@ -16,7 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Assigns a number to each distinct message, and stores its equivalent under each permutation of member names. */
+/**
+ * Interns each distinct Raft message under an int id, and stores its equivalent under each permutation of member names.
+ */
 final class Messages {
     private final Permutations permutations;
     private final List<Message> messages = new ArrayList<>();

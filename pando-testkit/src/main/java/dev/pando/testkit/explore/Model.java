@@ -1,8 +1,9 @@
 package dev.pando.testkit.explore;
 
 /**
- * The state graph of the cluster: its worlds (global states), the steps between them and their fingerprints. Numbering
- * is deterministic, so a new instance assigns the same numbers in the same order.
+ * The state graph of the cluster: its global states ({@link World}), their fingerprints and the steps between them.
+ * Member states, messages and histories get int ids in the order in which they are first seen, so a new instance that
+ * takes the same steps assigns the same ids.
  */
 final class Model {
     final Cluster cluster;

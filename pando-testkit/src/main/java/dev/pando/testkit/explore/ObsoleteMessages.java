@@ -16,7 +16,7 @@ import dev.pando.testkit.Violation;
 
 /**
  * Identifies obsolete messages, which can no longer have any effect whenever they arrive. They are removed from the
- * network, because otherwise many worlds would differ only in them. A message that is obsolete stays obsolete.
+ * network, because otherwise many global states would differ only in them. A message that is obsolete stays obsolete.
  *
  * <p>This reduction is verified: afterwards, {@link #check} delivers each obsolete message to every member state in
  * which it counts as obsolete, and confirms that nothing changes.

@@ -3,7 +3,7 @@ package dev.pando.testkit.explore;
 import dev.pando.core.message.Message.VoteRequest;
 import dev.pando.testkit.explore.Action.Kind;
 
-/** Enumerates all steps that are possible in a world, in a fixed order. */
+/** Enumerates all steps that are possible in a {@link World}, in a fixed order. */
 final class Successors {
     /** The position passed for a step that consumes no message. */
     static final int NO_MESSAGE = -1;
@@ -19,7 +19,7 @@ final class Successors {
 
     private int action;
 
-    /** Receives each step: the acting member, the action, its result and the budget used after it. */
+    /** Receives each step: the acting member, the action, its result and the {@link Budget} used after it. */
     @FunctionalInterface
     interface Visitor {
         /**

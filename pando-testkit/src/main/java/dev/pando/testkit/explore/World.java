@@ -2,7 +2,10 @@ package dev.pando.testkit.explore;
 
 import java.util.Arrays;
 
-/** A global state of the cluster, encoded as numbers. Instances are mutable and reused as scratch space. */
+/**
+ * A global state of the explored cluster: the state of each member, the in-flight messages and the {@link History},
+ * each as the int id under which it is interned. Instances are mutable and reused as scratch space.
+ */
 final class World {
     /** Each member's state, as numbered by {@link LocalSteps}. */
     final int[] members;

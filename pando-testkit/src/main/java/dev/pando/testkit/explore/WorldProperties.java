@@ -7,7 +7,10 @@ import dev.pando.core.message.Message;
 import dev.pando.core.message.Message.AppendResponse;
 import dev.pando.testkit.invariant.Majorities;
 
-/** The safety properties that relate members to each other and to the history (figure 3.2), checked after each step. */
+/**
+ * The safety properties that relate members to each other and to the {@link History} (figure 3.2 of the Raft
+ * dissertation), checked after each step.
+ */
 final class WorldProperties {
     private final Logs logs;
     private final LocalSteps locals;
@@ -27,7 +30,7 @@ final class WorldProperties {
      * @param world the world before the step
      */
     int check(World world, int actor, LocalStep step) {
-        if (step.news() == 0) {
+        if (step.changes() == 0) {
             return world.history;
         }
         History history = histories.get(world.history);

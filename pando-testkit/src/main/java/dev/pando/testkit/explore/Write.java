@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A pending disk write, and the messages to send once it is durable.
  *
  * @param persist the data to write, or null if the messages only wait for earlier writes
- * @param covered the log covered by the snapshot that restarts the log, or {@link Logs#EMPTY} if there is no restart
+ * @param covered if the write replaces the member's log with a snapshot, the id of the log that the snapshot covers;
+ *     otherwise {@link Logs#EMPTY}
  */
 record Write(@Nullable Persist persist, int covered, List<Message> messages) {}

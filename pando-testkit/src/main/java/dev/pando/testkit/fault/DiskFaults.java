@@ -19,9 +19,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects disk faults. Stored data is corrupted only where a later sync mark follows it. At the end of a log,
- * corruption is indistinguishable from a torn write (docs/reference/storage-format.md), so a correct member may discard
- * that data.
+ * Injects disk faults. Stored data is corrupted only where a later sync mark (the record of a completed fsync) follows
+ * it. At the end of a log, corruption is indistinguishable from a torn write (docs/reference/storage-format.md), so a
+ * correct member may discard that data.
  */
 final class DiskFaults {
     private static final int SECTOR_BYTES = 512;

@@ -9,7 +9,10 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import java.util.List;
 
-/** Observes the actions of members, and throws a {@link dev.pando.testkit.Violation} if a check fails. */
+/**
+ * Observes what the members of a simulation run log, send and commit, and throws a {@link dev.pando.testkit.Violation}
+ * if a check fails.
+ */
 public interface Observer {
     /**
      * Called when a member starts from its recovered state. The history still holds the previous durable state.

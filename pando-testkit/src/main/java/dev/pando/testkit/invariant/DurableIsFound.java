@@ -6,7 +6,8 @@ import dev.pando.testkit.history.MemberHistory;
 import java.util.List;
 
 /**
- * Checks that entries reported as durable are present when the store is reopened, whatever happened meanwhile (§3.8).
+ * Checks that entries reported as durable are present when the member's log store is reopened, whatever happened
+ * meanwhile (§3.8).
  */
 final class DurableIsFound extends Invariant {
     @Override

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A naive quorum implementation for checks. Reusing the Raft core's arithmetic would hide the core's mistakes. */
+/**
+ * A naive quorum implementation for the invariant checks. Reusing the Raft core's arithmetic would hide the core's
+ * mistakes.
+ */
 public final class Majorities {
     private Majorities() {}
 

@@ -4,7 +4,7 @@ import dev.pando.core.Ready;
 import dev.pando.testkit.history.MemberHistory;
 import java.nio.file.Path;
 
-/** Checks that a store reports nothing as durable after a write or fsync of a log file has failed. */
+/** Checks that a member's log store reports nothing as durable after a write or fsync of a log file has failed. */
 final class NothingIsDurableAfterAFailure extends Invariant {
     @Override
     public void wrote(MemberHistory member, Ready.Persist persist) {

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation invoked by one client, and its outcome.
+ * One operation invoked by one client, and whether it completed, failed or has an unknown result.
  *
  * @param id the zero-based number of the call in its history, in invocation order
  * @param client the client that invoked it; {@link History} defines what a client is

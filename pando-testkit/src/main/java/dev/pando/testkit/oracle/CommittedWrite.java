@@ -1,6 +1,6 @@
 package dev.pando.testkit.oracle;
 
-/** A DATA entry of the committed log. */
+/** A client's write as found in the committed Raft log: the index and term of its entry, and the value written. */
 public record CommittedWrite(long index, long term, long value) {
     @Override
     public String toString() {

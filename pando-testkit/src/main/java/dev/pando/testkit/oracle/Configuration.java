@@ -4,8 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A search state: the set of windows linearized so far, in any order, and the model state after them. The rest of the
- * search depends on nothing else, so each configuration is explored only once.
+ * A state of the linearizability {@link Search}: the set of calls linearized so far, in any order, and the
+ * {@link Model} state after them. The rest of the search depends on nothing else, so each configuration is explored
+ * only once.
  */
 final class Configuration<S> {
     /** The number of leading bit-set words in which every window is placed. */

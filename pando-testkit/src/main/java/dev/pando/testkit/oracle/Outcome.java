@@ -1,6 +1,9 @@
 package dev.pando.testkit.oracle;
 
-/** The outcome of a call, as known to its client. */
+/**
+ * How a {@link Call} ended, as far as its client knows: it completed, it failed, or it may or may not have taken
+ * effect.
+ */
 public sealed interface Outcome {
     /** The call has not taken effect and never will. */
     Outcome FAILED = new Failed();

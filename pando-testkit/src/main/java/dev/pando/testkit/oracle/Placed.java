@@ -1,6 +1,6 @@
 package dev.pando.testkit.oracle;
 
-/** A bit set of the windows that the search has placed. */
+/** A bit set of the calls, each represented by its {@link Window}, that the {@link Search} has linearized so far. */
 final class Placed {
     private final long[] words;
 

@@ -1,6 +1,6 @@
 package dev.pando.testkit.oracle;
 
-/** The result that a client received. */
+/** The value that a completed {@link Call} returned to its client. */
 public sealed interface Result {
     /** The result of a write or a successful compare-and-set: its log entry has this {@code index} and {@code term}. */
     record Written(long index, long term) implements Result {

@@ -9,8 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches for an order of the calls on one key that explains all results and respects the calls' windows. This is Wing
- * and Gong's depth-first search with Lowe's memoization of visited configurations. Single use.
+ * Searches for an order of the calls on one key that explains all results and respects each call's {@link Window}, the
+ * interval in which it must take effect. This is Wing and Gong's depth-first search with Lowe's memoization of visited
+ * configurations. Single use.
  *
  * <p>A call may be placed next if no unplaced window closes before its own opens. The search therefore tries only the
  * openings before the first closing. Reaching a closing is a dead end, because that call had to be placed earlier.

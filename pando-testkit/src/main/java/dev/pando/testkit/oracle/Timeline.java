@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The opening and closing events of the unplaced windows, in order, as a circular doubly linked list. A window is
- * removed and restored in constant time; windows must be restored in reverse order of removal. Event 0 is the sentinel
- * and counts as a closing.
+ * The opening and closing events of each {@link Window} that the {@link Search} has not linearized yet, in order, as a
+ * circular doubly linked list. A window is removed and restored in constant time; windows must be restored in reverse
+ * order of removal. Event 0 is the sentinel and counts as a closing.
  */
 final class Timeline {
     private static final int RING = 0;

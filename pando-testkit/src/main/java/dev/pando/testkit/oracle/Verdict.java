@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The result of a linearizability check.
  *
  * @param keys the number of keys checked: all of them, or up to the first that is not linearizable
- * @param calls the number of calls on those keys, whatever their outcome
+ * @param calls the number of calls on those keys, whether or not they completed
  * @param visited the total number of configurations visited
  * @param undecided the keys whose search reached its limit, about which nothing is known
  * @param counterexample the counterexample, or null unless the answer is {@link Answer#VIOLATION}

@@ -4,8 +4,8 @@ import dev.pando.core.CoreOptions;
 import java.util.List;
 
 /**
- * Everything that a seed decides before the run starts. Omitting part of the plan through a limit does not change the
- * rest.
+ * Everything that a seed decides before a simulation run starts: the cluster, the workload and the faults. Omitting
+ * part of the plan through {@link dev.pando.testkit.PlanLimits} does not change the rest.
  *
  * @param members the cluster size before faults begin
  * @param electionTimeoutMs the election timeout of every member

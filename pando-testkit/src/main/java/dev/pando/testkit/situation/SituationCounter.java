@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Counts how often each situation occurred in a run. */
+/** Counts how often each {@link Situation} occurred in a simulation run. */
 public final class SituationCounter {
     private final Map<Situation, Integer> counts = new EnumMap<>(Situation.class);
     private final Consumer<Situation> onFirst;

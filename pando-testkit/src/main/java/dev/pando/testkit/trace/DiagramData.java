@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a recording as the data for the space-time diagram, which the resource {@code model.js} reads. It pairs sends
- * with arrivals and span starts with ends. The output is columnar: increasing numbers are delta-encoded, and each text
- * is stored once.
+ * Writes a {@link Recording} as the data for the space-time diagram, which the resource {@code model.js} reads. It
+ * pairs sends with arrivals and span starts with ends. The output is columnar: increasing sequences are delta-encoded,
+ * and each text is stored once.
  */
 final class DiagramData implements Trace {
     /** Marks a message that never arrived or a span that never ended. */

@@ -1,8 +1,8 @@
 package dev.pando.testkit.trace;
 
 /**
- * Receives all events of a run in time order. Machines are numbered from 0. Times are virtual, in nanoseconds since the
- * start of the run.
+ * Receives all events of a simulation run in time order. Machines (simulated hosts) are numbered from 0. Times are
+ * virtual, in nanoseconds since the start of the run.
  */
 public interface Trace {
     /** A trace that ignores all events. */

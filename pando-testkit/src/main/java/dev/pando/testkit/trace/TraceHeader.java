@@ -3,7 +3,7 @@ package dev.pando.testkit.trace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a trace page, which identifies the run and shows how to replay it.
+ * The header of the page that {@link TraceHtml} writes, which identifies the run and shows how to replay it.
  *
  * @param title a short title
  * @param seed the run's seed

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * An application that builds a map from the log. At each process start it rebuilds the map from the member's snapshot
- * or from the first entry. It uses the same APIs as any application: the log's publisher, the synchroniser and
- * compaction.
+ * A simulated application that builds a key-value map from the Raft log. At each process start it rebuilds the map from
+ * the member's snapshot or from the first entry. It uses the same APIs as any application: it subscribes to the log,
+ * acknowledges applied entries to {@link Member#sync}, and compacts the log.
  */
 final class KeyValues {
     private final Member member;

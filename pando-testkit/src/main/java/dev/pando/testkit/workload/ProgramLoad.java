@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** A workload that runs the user's application on every machine, with clients that append its payloads. */
+/** A workload that runs a {@link ProgramUnderTest} on every simulated host, with clients that append its payloads. */
 public final class ProgramLoad<P> implements Load {
     private final World world;
     private final Cluster cluster;

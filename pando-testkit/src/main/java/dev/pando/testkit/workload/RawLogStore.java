@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** A store in which an application on each machine listens to the log and compacts it. */
+/** A {@link Store} in which an application on each simulated host subscribes to the Raft log and compacts it. */
 final class RawLogStore implements Store {
     private final World world;
     private final Plan.Workload plan;

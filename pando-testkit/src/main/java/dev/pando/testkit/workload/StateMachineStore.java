@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A store in which state machines consume the log and the library compacts it. */
+/** A {@link Store} in which state machines consume the Raft log and the library compacts it. */
 final class StateMachineStore implements Store {
     /** The approximate size of a command in the log. */
     private static final int COMMAND_BYTES = 200;

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The replicated key-value store that clients read and write, built from the log on each machine. */
+/**
+ * The replicated key-value store that the simulated clients read and write, built from the Raft log on each simulated
+ * host.
+ */
 interface Store {
     void started(Machine machine, LocalMember member, Executor executor);
 

@@ -2,7 +2,7 @@ package dev.pando.testkit.world;
 
 import dev.pando.transport.testing.ManualScheduler;
 
-/** Models the latency of a machine's CPU or disk, either of which can be slowed down or stalled. */
+/** Models the latency of a simulated host's CPU or disk, either of which can be slowed down or stalled. */
 final class LatencyModel {
     private final ManualScheduler scheduler;
     private final Dice random;

@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A machine's monotonic clock. It can drift from virtual time and jump forward, but never goes back. */
+/** A simulated host's monotonic clock. It can drift from virtual time and jump forward, but never goes back. */
 final class MachineClock {
     private final ManualScheduler scheduler;
 
