@@ -32,8 +32,8 @@ final class SimulatedTicketDeskTest {
         }
 
         @Override
-        public byte[] payload(RandomGenerator dice) {
-            return ("visitor " + dice.nextInt(1000)).getBytes(UTF_8);
+        public byte[] payload(RandomGenerator random) {
+            return ("visitor " + random.nextInt(1000)).getBytes(UTF_8);
         }
 
         @Override

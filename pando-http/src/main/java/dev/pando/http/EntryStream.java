@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@link SharedTail}.
  */
 final class EntryStream implements StreamingResponse.Source {
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private final ServerContext service;
     private final Log log;
@@ -73,7 +73,7 @@ final class EntryStream implements StreamingResponse.Source {
     }
 
     @Override
-    public synchronized StreamingResponse.@Nullable Piece next() {
+    public synchronized StreamingResponse.@Nullable Chunk next() {
         if (reader != null) {
             return null;
         }
@@ -81,16 +81,16 @@ final class EntryStream implements StreamingResponse.Source {
         if (read != null) {
             chunk = null;
             hasStarted = true;
-            return new StreamingResponse.Piece(ByteBuffer.wrap(read), next > lastIndex);
+            return new StreamingResponse.Chunk(ByteBuffer.wrap(read), next > lastIndex);
         }
         releaseBudget();
         if (failure != null) {
             throw ProblemException.of(failure);
         }
         if (next > lastIndex) {
-            return StreamingResponse.Piece.END;
+            return StreamingResponse.Chunk.END;
         }
-        List<Line> lines = isAhead ? tail.lines().from(next, lastIndex - next + 1, PIECE_BYTES, outflow()) : null;
+        List<Line> lines = isAhead ? tail.lines().from(next, lastIndex - next + 1, CHUNK_BYTES, outflow()) : null;
         if (lines == null && next <= log.committed()) {
             reader = new Reader(next, Math.min(log.committed(), lastIndex));
             reader.begin();
@@ -101,16 +101,16 @@ final class EntryStream implements StreamingResponse.Source {
         }
         hasStarted = true;
         next += lines.size();
-        return new StreamingResponse.Piece(Line.joined(lines, format), next > lastIndex);
+        return new StreamingResponse.Chunk(Line.joined(lines, format), next > lastIndex);
     }
 
     /** Returns the stream's preamble if nothing was sent yet, so that a client with no entries sees it is connected. */
-    private StreamingResponse.@Nullable Piece preamble() {
+    private StreamingResponse.@Nullable Chunk preamble() {
         if (hasStarted) {
             return null;
         }
         hasStarted = true;
-        return StreamingResponse.Piece.of(format.preamble());
+        return StreamingResponse.Chunk.of(format.preamble());
     }
 
     private void releaseBudget() {
@@ -210,7 +210,7 @@ final class EntryStream implements StreamingResponse.Source {
                 }
                 format.write(buffer, entry.index(), json);
                 next = entry.index() + 1;
-                if (next <= until && buffer.size() < ReadBudget.PIECE_BYTES) {
+                if (next <= until && buffer.size() < ReadBudget.CHUNK_BYTES) {
                     return;
                 }
                 end(null);

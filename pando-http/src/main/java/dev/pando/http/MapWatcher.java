@@ -15,7 +15,7 @@ final class MapWatcher implements StreamingResponse.Source {
     private static final long MAX_BYTES = 16 << 20;
 
     /** Changes are written in chunks of this size. Writing all at once would double the memory held per slow client. */
-    static final int PIECE_BYTES = 64 << 10;
+    static final int CHUNK_BYTES = 64 << 10;
 
     private final MapChanges changes;
     private final String watched;
@@ -97,7 +97,7 @@ final class MapWatcher implements StreamingResponse.Source {
     }
 
     @Override
-    public synchronized StreamingResponse.@Nullable Piece next() {
+    public synchronized StreamingResponse.@Nullable Chunk next() {
         if (failure != null) {
             throw failure;
         }
@@ -109,14 +109,14 @@ final class MapWatcher implements StreamingResponse.Source {
             out.writeBytes(Format.EVENTS.preamble());
         }
         Iterator<Change> rest = pending.values().iterator();
-        while (rest.hasNext() && out.size() < PIECE_BYTES) {
+        while (rest.hasNext() && out.size() < CHUNK_BYTES) {
             Change change = rest.next();
             Format.EVENTS.write(out, change.version(), change.json());
             pendingBytes -= change.json().length;
             rest.remove();
         }
         hasStarted = true;
-        return StreamingResponse.Piece.of(out.toByteArray());
+        return StreamingResponse.Chunk.of(out.toByteArray());
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ReadBudget {
     /** Bytes read per chunk. A single larger entry is still read whole. */
-    static final int PIECE_BYTES = 256 << 10;
+    static final int CHUNK_BYTES = 256 << 10;
 
     private static final long MAX_BYTES = 128 << 20;
 
@@ -36,7 +36,7 @@ final class ReadBudget {
      * as JSON, and copied into the chunk.
      */
     static long maxChunkBytes(int maxEntryBytes) {
-        return Math.min(4L * (PIECE_BYTES + maxEntryBytes), MAX_BYTES / 4);
+        return Math.min(4L * (CHUNK_BYTES + maxEntryBytes), MAX_BYTES / 4);
     }
 
     /**

@@ -72,7 +72,7 @@ final class StatusCache {
         }
 
         @Override
-        public synchronized StreamingResponse.@Nullable Piece next() {
+        public synchronized StreamingResponse.@Nullable Chunk next() {
             byte[] status = ready;
             if (status == null) {
                 return null;
@@ -80,7 +80,7 @@ final class StatusCache {
             ready = null;
             java.io.ByteArrayOutputStream out = new java.io.ByteArrayOutputStream();
             format.write(out, 0, status);
-            return StreamingResponse.Piece.of(out.toByteArray());
+            return StreamingResponse.Chunk.of(out.toByteArray());
         }
 
         @Override

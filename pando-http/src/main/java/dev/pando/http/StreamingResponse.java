@@ -38,18 +38,18 @@ final class StreamingResponse extends IteratingCallback {
          *
          * @throws ProblemException to end the stream with an error
          */
-        @Nullable Piece next();
+        @Nullable Chunk next();
 
         /** Called when the stream has ended. No more chunks are requested. */
         void ended();
     }
 
     /** @param isLast whether this chunk ends the response */
-    record Piece(ByteBuffer bytes, boolean isLast) {
-        static final Piece END = new Piece(ByteBuffer.allocate(0), true);
+    record Chunk(ByteBuffer bytes, boolean isLast) {
+        static final Chunk END = new Chunk(ByteBuffer.allocate(0), true);
 
-        static Piece of(byte[] bytes) {
-            return new Piece(ByteBuffer.wrap(bytes), false);
+        static Chunk of(byte[] bytes) {
+            return new Chunk(ByteBuffer.wrap(bytes), false);
         }
     }
 
@@ -106,21 +106,21 @@ final class StreamingResponse extends IteratingCallback {
         if (isLastWritten) {
             return Action.SUCCEEDED;
         }
-        Piece piece = nextOrProblem();
-        if (piece == null && isKeepAliveDue) {
-            piece = Piece.of(format.keepAlive());
+        Chunk chunk = nextOrProblem();
+        if (chunk == null && isKeepAliveDue) {
+            chunk = Chunk.of(format.keepAlive());
         }
-        if (piece == null) {
+        if (chunk == null) {
             return Action.IDLE;
         }
         isKeepAliveDue = false;
-        isLastWritten = piece.isLast();
+        isLastWritten = chunk.isLast();
         lastWriteNanos = System.nanoTime();
-        response.write(piece.isLast(), piece.bytes(), this);
+        response.write(chunk.isLast(), chunk.bytes(), this);
         return Action.SCHEDULED;
     }
 
-    private @Nullable Piece nextOrProblem() {
+    private @Nullable Chunk nextOrProblem() {
         ProblemException ended = end;
         if (ended != null) {
             return last(ended);
@@ -136,14 +136,14 @@ final class StreamingResponse extends IteratingCallback {
      * Returns a final problem event. Newline-delimited JSON cannot carry an error, so that kind of stream is aborted
      * instead, which clients detect.
      */
-    private Piece last(ProblemException why) {
+    private Chunk last(ProblemException why) {
         if (!response.isCommitted() || format == Format.LINES) {
             throw why;
         }
         ByteArrayOutputStream event = new ByteArrayOutputStream();
         event.writeBytes(PROBLEM_EVENT);
         format.write(event, 0, Json.bytes(why.json()));
-        return new Piece(ByteBuffer.wrap(event.toByteArray()), true);
+        return new Chunk(ByteBuffer.wrap(event.toByteArray()), true);
     }
 
     @Override

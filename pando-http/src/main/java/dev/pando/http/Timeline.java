@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Timeline implements AutoCloseable {
     private static final int MAX_EVENTS = 1_000;
     private static final long MAX_BYTES = 4 << 20;
-    private static final int PIECE_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     /** Type names of the member events to record. Term and membership changes are recorded separately. */
     private static final Map<MemberEvent.Kind, String> NOTES = Map.of(
@@ -129,23 +129,23 @@ final class Timeline implements AutoCloseable {
         }
 
         @Override
-        public StreamingResponse.@Nullable Piece next() {
+        public StreamingResponse.@Nullable Chunk next() {
             if (next > until) {
-                return StreamingResponse.Piece.END;
+                return StreamingResponse.Chunk.END;
             }
             next = Math.max(next, events.first());
-            List<Line> lines = events.from(next, until - next + 1, PIECE_BYTES, outflow());
+            List<Line> lines = events.from(next, until - next + 1, CHUNK_BYTES, outflow());
             if (lines == null) {
                 return next(); // the events were evicted in the meantime
             }
             if (lines.isEmpty()) {
                 boolean isFirst = !hasStarted;
                 hasStarted = true;
-                return isFirst ? StreamingResponse.Piece.of(format.preamble()) : null;
+                return isFirst ? StreamingResponse.Chunk.of(format.preamble()) : null;
             }
             hasStarted = true;
             next += lines.size();
-            return new StreamingResponse.Piece(Line.joined(lines, format), next > until);
+            return new StreamingResponse.Chunk(Line.joined(lines, format), next > until);
         }
 
         @Override

@@ -23,27 +23,27 @@ class MapWatcherTest {
     private static final int KEYS = 10;
 
     /** What the client has not taken yet. */
-    private record Piece(String text, Callback taken) {}
+    private record Chunk(String text, Callback taken) {}
 
-    private final Queue<Piece> written = new ArrayDeque<>();
+    private final Queue<Chunk> written = new ArrayDeque<>();
 
     @Test
-    void whatHasPiledUpIsWrittenPieceByPiece() {
+    void whatHasPiledUpIsWrittenChunkByChunk() {
         ServedMap map = new ServedMap("map");
         try (Member member = map.register(Raft.options().ephemeral()).start(":0")) {
             MapWatcher watcher =
                     new MapWatcher(new MapChanges(ReplicatedMap.of(member, map.name()), Runnable::run), "", true, -1);
             watcher.begin(outflow(watcher));
             for (int i = 0; i < KEYS; i++) {
-                watcher.changed("" + i, 1, new byte[MapWatcher.PIECE_BYTES / 4]);
+                watcher.changed("" + i, 1, new byte[MapWatcher.CHUNK_BYTES / 4]);
             }
 
             List<Integer> changes = new ArrayList<>();
-            for (Piece piece = written.poll(); piece != null; piece = written.poll()) {
-                changes.add(piece.text().split("data: ", -1).length - 1);
-                piece.taken().succeeded();
+            for (Chunk chunk = written.poll(); chunk != null; chunk = written.poll()) {
+                changes.add(chunk.text().split("data: ", -1).length - 1);
+                chunk.taken().succeeded();
             }
-            assertThat(changes).as("in the greeting, and in each piece").containsExactly(0, 4, 4, 2);
+            assertThat(changes).as("in the greeting, and in each chunk").containsExactly(0, 4, 4, 2);
         }
     }
 
@@ -56,7 +56,7 @@ class MapWatcherTest {
                     String text = StandardCharsets.UTF_8
                             .decode((ByteBuffer) arguments[1])
                             .toString();
-                    written.add(new Piece(text, (Callback) arguments[2]));
+                    written.add(new Chunk(text, (Callback) arguments[2]));
                     return null;
                 });
         Exchange exchange =

@@ -35,7 +35,7 @@ class ReadBudgetTest {
     }
 
     @Test
-    void onePieceOfTheLargestEntriesAlwaysFits() {
+    void oneChunkOfTheLargestEntriesAlwaysFits() {
         assertThat(new ReadBudget().reserve(ReadBudget.maxChunkBytes(64 << 20))).isCompleted();
     }
 }

@@ -27,7 +27,7 @@ final class RecipesSimulationTest {
                 new ThreeMembers<>(seed, ReplicatedCounter.type("n"), number -> new CounterMachine());
         List<Submitted<Integer, Long>> all = members.run(
                 OPERATIONS,
-                (member, dice) ->
+                (member, random) ->
                         new Submitted<>(0, ReplicatedCounter.of(member, "n").incrementAndGetAsync()));
         Set<Long> told = new HashSet<>();
         int unknown = 0;
@@ -66,18 +66,18 @@ final class RecipesSimulationTest {
         List<Sightings> sightings = List.of(new Sightings(), new Sightings(), new Sightings());
         ThreeMembers<MapCommand, MapCommand.Result> members =
                 new ThreeMembers<>(seed, ReplicatedMap.type("m"), number -> new MapMachine(sightings.get(number)));
-        List<Submitted<String, Long>> all = members.run(OPERATIONS, (member, dice) -> {
+        List<Submitted<String, Long>> all = members.run(OPERATIONS, (member, random) -> {
             ReplicatedMap map = ReplicatedMap.of(member, "m");
-            String key = "key " + dice.nextInt(30);
-            String value = Long.toHexString(dice.nextLong());
-            return switch (dice.nextInt(4)) {
+            String key = "key " + random.nextInt(30);
+            String value = Long.toHexString(random.nextLong());
+            return switch (random.nextInt(4)) {
                 case 0 -> new Submitted<>("", map.removeAsync(key).thenApply(done -> 0L));
                 case 1 ->
                     new Submitted<>(
                             value,
                             map.putIfAbsentAsync(key, value.getBytes(UTF_8), 500)
                                     .thenApply(update -> update.done() ? update.version() : 0L));
-                case 2 -> new Submitted<>(value, map.putAsync(key, value.getBytes(UTF_8), 1 + dice.nextInt(2_000)));
+                case 2 -> new Submitted<>(value, map.putAsync(key, value.getBytes(UTF_8), 1 + random.nextInt(2_000)));
                 default -> new Submitted<>(value, map.putAsync(key, value.getBytes(UTF_8)));
             };
         });
@@ -107,17 +107,17 @@ final class RecipesSimulationTest {
         ThreeMembers<LockCommand, LockCommand.Result> members =
                 new ThreeMembers<>(seed, ReplicatedLock.type("l"), number -> new LockMachine());
         List<Told> held = new ArrayList<>();
-        List<Submitted<Integer, Boolean>> all = members.run(OPERATIONS, (member, dice) -> {
+        List<Submitted<Integer, Boolean>> all = members.run(OPERATIONS, (member, random) -> {
             ReplicatedLock locks = ReplicatedLock.of(member, "l");
             Told last = held.isEmpty() ? new Told("lock", 0, false) : held.get(held.size() - 1);
-            return switch (dice.nextInt(4)) {
+            return switch (random.nextInt(4)) {
                 case 0 -> new Submitted<>(0, locks.unlockAsync(last.lock(), last.token()));
-                case 1 -> new Submitted<>(0, locks.renewAsync(last.lock(), last.token(), 1 + dice.nextInt(1_000)));
+                case 1 -> new Submitted<>(0, locks.renewAsync(last.lock(), last.token(), 1 + random.nextInt(1_000)));
                 default -> {
-                    String lock = "lock " + dice.nextInt(3);
+                    String lock = "lock " + random.nextInt(3);
                     yield new Submitted<>(
                             0,
-                            locks.tryLockAsync(lock, "me", 1 + dice.nextInt(1_000))
+                            locks.tryLockAsync(lock, "me", 1 + random.nextInt(1_000))
                                     .thenApply(attempt -> {
                                         held.add(new Told(lock, attempt.holder().token(), attempt.acquired()));
                                         return attempt.acquired();
@@ -203,8 +203,8 @@ final class RecipesSimulationTest {
         ThreeMembers<LockCommand, LockCommand.Result> members =
                 new ThreeMembers<>(seed, LeaderElection.type("e"), number -> new LockMachine());
         Candidates candidates = new Candidates(members);
-        members.run(OPERATIONS, (member, dice) -> {
-            if (dice.nextInt(8) == 0) {
+        members.run(OPERATIONS, (member, random) -> {
+            if (random.nextInt(8) == 0) {
                 candidates.withdraw(member);
             } else {
                 candidates.enter(member, 1_037);
@@ -224,9 +224,9 @@ final class RecipesSimulationTest {
                 new ThreeMembers<>(seed, ReplicatedQueue.type("q"), number -> new QueueMachine());
         List<QueueItem> taken = new ArrayList<>();
         Map<Long, Integer> done = new HashMap<>();
-        List<Submitted<String, Boolean>> all = members.run(OPERATIONS, (member, dice) -> {
+        List<Submitted<String, Boolean>> all = members.run(OPERATIONS, (member, random) -> {
             ReplicatedQueue queue = ReplicatedQueue.of(member, "q");
-            if (dice.nextInt(3) == 0 && !taken.isEmpty()) {
+            if (random.nextInt(3) == 0 && !taken.isEmpty()) {
                 QueueItem item = taken.remove(0);
                 return new Submitted<>("done", queue.doneAsync(item.token()).thenApply(yes -> {
                     if (yes) {
@@ -235,7 +235,7 @@ final class RecipesSimulationTest {
                     return yes;
                 }));
             }
-            if (dice.nextBoolean()) {
+            if (random.nextBoolean()) {
                 return new Submitted<>("take", queue.takeAsync(2_000).thenApply(item -> {
                     item.ifPresent(taken::add);
                     return item.isPresent();

@@ -13,8 +13,8 @@ import dev.pando.StateMachine;
 import dev.pando.core.CoreOptions;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import dev.pando.transport.testing.MemoryOptions;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     private static final int WITHIN_MS = 120_000;
 
     private final World world;
-    private final Dice dice;
+    private final SeededRandom random;
     private final MachineType<C, R> type;
 
     /** What each member has, since its last start. */
@@ -54,7 +54,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
                 Raft.options().segmentBytes(8 << 10).compaction(CompactionPolicy.bySize(8 << 10)),
                 CoreOptions.DEFAULT,
                 MemoryOptions.defaults());
-        dice = world.dice("test");
+        random = world.newRandom("test");
         for (int i = 0; i < 3; i++) {
             Machine machine = world.machine(this);
             Supplier<StateMachine<C, R>> ours = () -> {
@@ -114,22 +114,23 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     }
 
     /** Submits operations, each through any member that runs, while they crash and come back; then lets all end. */
-    <K, T> List<Submitted<K, T>> run(int operations, BiFunction<Member, Dice, Submitted<K, ? extends T>> submit) {
+    <K, T> List<Submitted<K, T>> run(
+            int operations, BiFunction<Member, SeededRandom, Submitted<K, ? extends T>> submit) {
         List<Submitted<K, T>> all = new ArrayList<>();
         for (int i = 0; i < operations; i++) {
             List<Machine> running = running();
-            if (running.size() == 3 && dice.happens(20)) {
-                dice.oneOf(running).crash();
+            if (running.size() == 3 && random.happens(20)) {
+                random.oneOf(running).crash();
                 crashes++;
-            } else if (running.size() < 3 && dice.happens(50)) {
+            } else if (running.size() < 3 && random.happens(50)) {
                 resume();
             } else {
-                Submitted<K, ? extends T> submitted = submit.apply(member(dice.oneOf(running)), dice);
+                Submitted<K, ? extends T> submitted = submit.apply(member(random.oneOf(running)), random);
                 Submitted<K, T> one =
                         new Submitted<>(submitted.key(), submitted.future().thenApply(Function.identity()));
                 all.add(one);
             }
-            world.time().runFor(dice.skewed(0, 100) * 1_000_000);
+            world.time().runFor(random.skewed(0, 100) * 1_000_000);
         }
         resume();
         settle();

@@ -7,7 +7,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.message.Message;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
-import dev.pando.testkit.world.Dice;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.util.List;
 
@@ -30,7 +30,7 @@ final class Fingerprint implements Observer {
         h = h * 31 + what;
         h = h * 31 + a;
         h = h * 31 + b;
-        hash = Dice.mix(h);
+        hash = SeededRandom.mix(h);
     }
 
     @Override

@@ -85,7 +85,7 @@ final class Run implements Cluster.Host {
                 test == null ? Clients.memberOptions(memberOptions(plan), plan.workload()) : memberOptions(plan),
                 plan.bounds(),
                 MemoryOptions.defaults().withDelays(plan.minDelayNanos(), plan.maxDelayNanos()));
-        world.setUnfilledFrom(world.dice("files of the log").oneOf(List.of(1, 1_000, LogOptions.UNFILLED_FROM)));
+        world.setUnfilledFrom(world.newRandom("files of the log").oneOf(List.of(1, 1_000, LogOptions.UNFILLED_FROM)));
         history = new ClusterHistory(this::violated);
         reporter = new TraceReporter(world, trace);
         reached = new SituationCounter(reporter::situation);
@@ -195,7 +195,7 @@ final class Run implements Cluster.Host {
     private void heal() {
         faults.healAll();
         if (plan.leavesMinorityDead()) {
-            cluster.quorumGuard().crashMinorityPermanently(world.dice("burial"));
+            cluster.quorumGuard().crashMinorityPermanently(world.newRandom("burial"));
         }
         cluster.down().forEach(cluster::start);
         cluster.upgrade();

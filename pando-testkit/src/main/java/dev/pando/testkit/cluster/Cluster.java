@@ -26,8 +26,8 @@ import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -52,7 +52,7 @@ public final class Cluster implements Machine.Owner {
     private static final long TIMEOUT_NANOS = 15_000_000_000L;
 
     private final World world;
-    private final Dice preferences;
+    private final SeededRandom preferences;
     private final int preferredPerMille;
     private final ClusterHistory history;
     private final Host host;
@@ -112,7 +112,7 @@ public final class Cluster implements Machine.Owner {
             SituationCounter reached,
             Consumer<Violation> onViolation) {
         this.world = world;
-        this.preferences = world.dice("preferences");
+        this.preferences = world.newRandom("preferences");
         this.preferredPerMille = preferredPerMille;
         this.history = history;
         this.host = host;
@@ -121,7 +121,7 @@ public final class Cluster implements Machine.Owner {
         this.administration = new AdminOperations(this, history, world::nowNanos, onViolation);
         this.quorumGuard = new QuorumGuard(this, history);
         this.disks = new DiskFaultTracker(history);
-        this.versions = new Versions(olderPerMille, world.dice("versions of starts"));
+        this.versions = new Versions(olderPerMille, world.newRandom("versions of starts"));
     }
 
     /** Returns the tracker that decides which further faults the cluster can survive. */

@@ -5,8 +5,8 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -69,7 +69,7 @@ public final class QuorumGuard {
     }
 
     /** Keeps some of the stopped machines down permanently, as long as the rest form a quorum. */
-    public void crashMinorityPermanently(Dice random) {
+    public void crashMinorityPermanently(SeededRandom random) {
         for (Machine machine : cluster.down()) {
             boolean isSpare = cluster.with(MembershipStatus.LEAVING).isEmpty()
                     && !cluster.administration().mayChange()

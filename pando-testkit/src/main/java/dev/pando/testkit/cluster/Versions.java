@@ -1,8 +1,8 @@
 package dev.pando.testkit.cluster;
 
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -16,7 +16,7 @@ final class Versions {
     private static final int NEWER = ProtocolLevel.HIGHEST + 1;
 
     private final int olderPerMille;
-    private final Dice random;
+    private final SeededRandom random;
 
     /** Machines that are permanently upgraded, because the cluster no longer supports the older version. */
     private final Set<Machine> upgraded = new LinkedHashSet<>();
@@ -31,7 +31,7 @@ final class Versions {
      *
      * @param olderPerMille how many of 1,000 starts use the older version; 0 if there is only one version
      */
-    Versions(int olderPerMille, Dice random) {
+    Versions(int olderPerMille, SeededRandom random) {
         this.olderPerMille = olderPerMille;
         this.random = random;
         this.isForAll = random.happens(700);

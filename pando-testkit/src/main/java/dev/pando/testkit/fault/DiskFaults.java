@@ -6,8 +6,8 @@ import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -186,7 +186,7 @@ final class DiskFaults {
         return true;
     }
 
-    private static void corruptVote(Dice random, Machine victim, Path vote) throws IOException {
+    private static void corruptVote(SeededRandom random, Machine victim, Path vote) throws IOException {
         int states = random.nextInt(3); // the first, the second, or both
         for (int block = 0; block < 4; block++) {
             if (states == 2 || block % 2 == states) {
@@ -196,7 +196,7 @@ final class DiskFaults {
     }
 
     private static void damage(Injection injection, Machine victim, Place place) throws IOException {
-        Dice random = injection.random();
+        SeededRandom random = injection.random();
         switch (injection.kind()) {
             case BIT_ROT -> corruptBytes(random, victim, place, 0);
             case TRUNCATED_FILE -> victim.disk().cutFile(place.file(), random.nextInt(place.bytes()));
@@ -210,7 +210,7 @@ final class DiskFaults {
         }
     }
 
-    private static void corruptBytes(Dice random, Machine victim, Place place, int offset) throws IOException {
+    private static void corruptBytes(SeededRandom random, Machine victim, Place place, int offset) throws IOException {
         int at = offset + random.nextInt(place.bytes());
         int mask = 1 << random.nextInt(8);
         if (random.nextInt(4) == 0) {

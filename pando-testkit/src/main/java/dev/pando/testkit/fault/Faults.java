@@ -4,8 +4,8 @@ import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.PlannedFault;
-import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -22,7 +22,7 @@ public final class Faults {
     private final DiskFaults disks;
     private final MembershipFaults membership;
     private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
-    private final Dice random;
+    private final SeededRandom random;
     private boolean isOver;
 
     /**
@@ -39,7 +39,7 @@ public final class Faults {
         history.add(processes);
         disks = new DiskFaults(world, cluster, history, listener);
         membership = new MembershipFaults(cluster, history, network, processes, listener);
-        random = world.dice("who comes back");
+        random = world.newRandom("who comes back");
         restartPeriodically();
     }
 

@@ -2,8 +2,8 @@ package dev.pando.testkit.fault;
 
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.plan.PlannedFault;
-import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param random the fault's own random source, so that omitting other faults does not change its target
  */
-record Injection(FaultKind kind, long lastsNanos, Dice random) {
+record Injection(FaultKind kind, long lastsNanos, SeededRandom random) {
     static Injection of(PlannedFault fault) {
-        return new Injection(fault.kind(), fault.lastsNanos(), new Dice(fault.seed()));
+        return new Injection(fault.kind(), fault.lastsNanos(), new SeededRandom(fault.seed()));
     }
 
     /** Picks the favourite half of the time, and otherwise a random machine. Returns null if the list is empty. */

@@ -3,7 +3,7 @@ package dev.pando.testkit.plan;
 import dev.pando.core.CoreOptions;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.SimulationOptions;
-import dev.pando.testkit.world.Dice;
+import dev.pando.testkit.world.SeededRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -47,34 +47,34 @@ public final class PlanGenerator {
 
     /** Generates the plan for a seed. */
     public static Plan generate(SimulationOptions options, long seed) {
-        Dice random = Dice.forPurpose(seed, "plan");
+        SeededRandom random = SeededRandom.forPurpose(seed, "plan");
         int members = members(options, random);
         int electionTimeoutMs = 200 + 20 * random.nextInt(41);
         long maxDelayNanos = random.skewed(MILLI / 2, 20 * MILLI);
         long minDelayNanos = maxDelayNanos / 10;
-        Plan.Workload workload = workload(options, Dice.forPurpose(seed, "workload plan"));
+        Plan.Workload workload = workload(options, SeededRandom.forPurpose(seed, "workload plan"));
         long faultNanos = options.faultTime().toNanos();
         return new Plan(
                 members,
                 electionTimeoutMs,
-                bounds(Dice.forPurpose(seed, "bounds")),
+                bounds(SeededRandom.forPurpose(seed, "bounds")),
                 minDelayNanos,
                 maxDelayNanos,
-                faults(options, Dice.forPurpose(seed, "fault plan"), faultNanos),
+                faults(options, SeededRandom.forPurpose(seed, "fault plan"), faultNanos),
                 faultNanos,
                 random.happens(300),
                 workload,
-                olderPerMille(options, Dice.forPurpose(seed, "versions")));
+                olderPerMille(options, SeededRandom.forPurpose(seed, "versions")));
     }
 
-    private static int olderPerMille(SimulationOptions options, Dice random) {
+    private static int olderPerMille(SimulationOptions options, SeededRandom random) {
         boolean isUpgraded =
                 random.happens(TWO_VERSIONS_PER_MILLE) && !options.faults().isEmpty();
         return isUpgraded ? random.nextInt(100, 600) : 0;
     }
 
     /** Chooses the cluster size. Three is the most likely, because it is the most common in practice. */
-    private static int members(SimulationOptions options, Dice random) {
+    private static int members(SimulationOptions options, SeededRandom random) {
         int atLeast = random.happens(100) ? 1 : 2;
         int chosen = random.happens(400)
                 ? 3
@@ -89,7 +89,7 @@ public final class PlanGenerator {
      * Uses the production limits for half of the seeds, and otherwise limits small enough to be reached. Pre-vote is
      * sometimes disabled, because it can mask bugs in elections.
      */
-    private static CoreOptions bounds(Dice random) {
+    private static CoreOptions bounds(SeededRandom random) {
         CoreOptions usual = CoreOptions.DEFAULT;
         if (random.nextBoolean()) {
             return usual;
@@ -106,7 +106,7 @@ public final class PlanGenerator {
                 random.happens(700));
     }
 
-    private static Plan.Workload workload(SimulationOptions options, Dice random) {
+    private static Plan.Workload workload(SimulationOptions options, SeededRandom random) {
         int max = options.maxOperationsPerSecond();
         int perSecond = Math.max(1, random.nextInt(max / 2, max + 1));
         int memberClients = random.nextInt(2, 9);
@@ -143,7 +143,7 @@ public final class PlanGenerator {
                 readsByLease);
     }
 
-    private static List<PlannedFault> faults(SimulationOptions options, Dice random, long faultNanos) {
+    private static List<PlannedFault> faults(SimulationOptions options, SeededRandom random, long faultNanos) {
         Map<FaultKind, Integer> weights = weights(options, random);
         int sum = weights.values().stream().mapToInt(Integer::intValue).sum();
         // 0.65 to 1.5 faults per second, which leaves time for progress between them.
@@ -161,7 +161,7 @@ public final class PlanGenerator {
         return faults;
     }
 
-    private static Map<FaultKind, Integer> weights(SimulationOptions options, Dice random) {
+    private static Map<FaultKind, Integer> weights(SimulationOptions options, SeededRandom random) {
         Map<FaultKind, Integer> weights = new EnumMap<>(FaultKind.class);
         List<FaultKind> all = new ArrayList<>(options.faults());
         Collections.sort(all);
@@ -189,7 +189,7 @@ public final class PlanGenerator {
         throw new IllegalStateException("The random value " + ticket + " exceeds the sum of the weights.");
     }
 
-    private static long lasts(FaultKind kind, Dice random) {
+    private static long lasts(FaultKind kind, SeededRandom random) {
         return switch (kind) {
             case BLACKOUT -> random.skewed(10 * MILLI, SECOND);
             case PAUSE, STALLED_DISK -> random.skewed(20 * MILLI, 4 * SECOND);

@@ -19,8 +19,8 @@ import dev.pando.testkit.oracle.Verdict;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -171,13 +171,13 @@ public final class Clients implements Load {
     @Override
     public void begin(List<String> addresses) {
         for (int i = 0; i < plan.memberClients(); i++) {
-            new OnMembers(world.dice("client " + i)).begin();
+            new OnMembers(world.newRandom("client " + i)).begin();
         }
         if (plan.remoteClients() > 0) {
             cluster.quorumGuard().keepOneOfThese();
         }
         for (int i = 0; i < plan.remoteClients(); i++) {
-            Dice random = world.dice("remote client " + i);
+            SeededRandom random = world.newRandom("remote client " + i);
             Machine machine = world.machine(new Machine.Owner() {
                 @Override
                 public void broke(Machine broken, Throwable failure) {
@@ -214,12 +214,12 @@ public final class Clients implements Load {
 
     /** A client that alternates between waiting and starting an operation. */
     private abstract class Client {
-        final Dice random;
+        final SeededRandom random;
 
         /** The number of this client's operations that are pending and have not timed out. */
         private int mine;
 
-        Client(Dice random) {
+        Client(SeededRandom random) {
             this.random = random;
         }
 
@@ -263,7 +263,7 @@ public final class Clients implements Load {
 
     /** A client that calls a random running member directly. */
     private final class OnMembers extends Client {
-        OnMembers(Dice random) {
+        OnMembers(SeededRandom random) {
             super(random);
         }
 
@@ -288,7 +288,7 @@ public final class Clients implements Load {
         private final ThreadlessClient client;
         private final int name = names++;
 
-        Remote(Dice random, Machine machine, ThreadlessClient client) {
+        Remote(SeededRandom random, Machine machine, ThreadlessClient client) {
             super(random);
             this.machine = machine;
             this.client = client;

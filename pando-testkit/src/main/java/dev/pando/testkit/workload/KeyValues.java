@@ -8,7 +8,7 @@ import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.oracle.Operation;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Dice;
+import dev.pando.testkit.world.SeededRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ final class KeyValues {
     /** The latest value of each key. */
     private final Map<Integer, Long> values = new HashMap<>();
 
-    private final Dice random;
+    private final SeededRandom random;
     private final int compactEvery;
     private final EntryList list;
 
@@ -39,7 +39,7 @@ final class KeyValues {
      *
      * @param compactEvery the approximate number of entries between compactions; 0 for never
      */
-    KeyValues(Member member, Executor executor, Dice random, int compactEvery, SituationCounter reached) {
+    KeyValues(Member member, Executor executor, SeededRandom random, int compactEvery, SituationCounter reached) {
         this.member = member;
         this.random = random;
         this.compactEvery = compactEvery;

@@ -8,8 +8,8 @@ import dev.pando.testkit.ProgramUnderTest;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ public final class ProgramLoad<P> implements Load {
     private final Cluster cluster;
     private final Plan.Workload plan;
     private final ProgramUnderTest<P> test;
-    private final Dice random;
+    private final SeededRandom random;
     private final Map<Machine, P> programs = new LinkedHashMap<>();
     private final Map<Machine, EntryList> lists = new LinkedHashMap<>();
     private final List<Acknowledged> acknowledged = new ArrayList<>();
@@ -41,7 +41,7 @@ public final class ProgramLoad<P> implements Load {
         this.plan = plan;
         this.operationsLeft = maxOperations;
         this.test = test;
-        this.random = world.dice("program's clients");
+        this.random = world.newRandom("program's clients");
     }
 
     @Override

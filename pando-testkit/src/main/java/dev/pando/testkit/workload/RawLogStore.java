@@ -38,7 +38,7 @@ final class RawLogStore implements Store {
                 new KeyValues(
                         member,
                         executor,
-                        world.dice("compaction " + machine + " " + machine.processes()),
+                        world.newRandom("compaction " + machine + " " + machine.processes()),
                         plan.compactEvery(),
                         reached));
     }

@@ -13,8 +13,8 @@ import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Dice;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class StateMachineStore implements Store {
 
     private final World world;
     private final boolean readsByLease;
-    private final Dice random;
+    private final SeededRandom random;
     private final SituationCounter reached;
     private final LongUnaryOperator termAt;
     private final Consumer<Violation> onViolation;
@@ -59,7 +59,7 @@ final class StateMachineStore implements Store {
             Consumer<Violation> onViolation) {
         this.world = world;
         this.readsByLease = plan.readsByLease();
-        this.random = world.dice("consistency");
+        this.random = world.newRandom("consistency");
         this.reached = reached;
         this.termAt = termAt;
         this.onViolation = onViolation;

@@ -5,7 +5,7 @@ import dev.pando.transport.testing.ManualScheduler;
 /** Models the latency of a simulated host's CPU or disk, either of which can be slowed down or stalled. */
 final class LatencyModel {
     private final ManualScheduler scheduler;
-    private final Dice random;
+    private final SeededRandom random;
     private final long usualNanos;
     private int slowness = 1;
     private long stalledUntilNanos;
@@ -15,7 +15,7 @@ final class LatencyModel {
      *
      * @param usualNanos the maximum latency without faults
      */
-    LatencyModel(ManualScheduler scheduler, Dice random, long usualNanos) {
+    LatencyModel(ManualScheduler scheduler, SeededRandom random, long usualNanos) {
         this.scheduler = scheduler;
         this.random = random;
         this.usualNanos = usualNanos;

@@ -87,12 +87,12 @@ public final class Machine {
         this.number = number;
         this.host = host;
         this.owner = owner;
-        disk = new MemoryDisk(world.dice("disk " + number));
-        Dice random = world.dice("machine " + number);
+        disk = new MemoryDisk(world.newRandom("disk " + number));
+        SeededRandom random = world.newRandom("machine " + number);
         clock = new MachineClock(world.time());
         pace = new LatencyModel(world.time(), random.split(), QUICK_NANOS);
         diskPace = new LatencyModel(world.time(), random.split(), DISK_NANOS);
-        snapshotPace = new LatencyModel(world.time(), world.dice("snapshots " + number), DISK_NANOS);
+        snapshotPace = new LatencyModel(world.time(), world.newRandom("snapshots " + number), DISK_NANOS);
     }
 
     /** Returns the machine's zero-based number, in creation order. */
@@ -297,7 +297,7 @@ public final class Machine {
         }
         processes++;
         SimulatedProcess begun = new SimulatedProcess(
-                world, this, world.dice("process " + number + " " + processes), witness, highestLevel);
+                world, this, world.newRandom("process " + number + " " + processes), witness, highestLevel);
         process = begun;
         return begun;
     }
@@ -305,7 +305,7 @@ public final class Machine {
     /** Simulates a power failure. Data that was not fsynced is kept, lost or torn. */
     public void crash() {
         if (process != null) {
-            disk.crash(world.dice("crash " + number + " " + processes).nextLong());
+            disk.crash(world.newRandom("crash " + number + " " + processes).nextLong());
             end();
         }
     }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 final class SimulatedProcess implements Environment {
     private final World world;
     private final Machine machine;
-    private final Dice random;
+    private final SeededRandom random;
     private final CoreObserver witness;
     private final int highestLevel;
 
@@ -28,7 +28,7 @@ final class SimulatedProcess implements Environment {
     private final MemoryTransport transport;
     private final List<SimulatedLoop> loops = new ArrayList<>();
 
-    SimulatedProcess(World world, Machine machine, Dice random, CoreObserver witness, int highestLevel) {
+    SimulatedProcess(World world, Machine machine, SeededRandom random, CoreObserver witness, int highestLevel) {
         this.world = world;
         this.machine = machine;
         this.random = random;

@@ -32,7 +32,7 @@ public final class World {
         this.seed = seed;
         this.memberOptions = memberOptions;
         this.bounds = bounds;
-        this.network = new MemoryNetwork(time, dice("network"), network);
+        this.network = new MemoryNetwork(time, newRandom("network"), network);
     }
 
     /** Creates a world with default options, except for small segments, so that logs span several. */
@@ -85,7 +85,7 @@ public final class World {
     }
 
     /** Returns the random source for one purpose, which is independent of those for other purposes. */
-    public Dice dice(String purpose) {
-        return Dice.forPurpose(seed, purpose);
+    public SeededRandom newRandom(String purpose) {
+        return SeededRandom.forPurpose(seed, purpose);
     }
 }

@@ -9,7 +9,7 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.Disk;
-import dev.pando.testkit.world.Dice;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.transport.Transport;
 import dev.pando.transport.testing.ManualScheduler;
 import dev.pando.transport.testing.MemoryNetwork;
@@ -39,8 +39,8 @@ final class CountedCluster {
     private static final long LIMIT_NANOS = 600_000_000_000L;
 
     private final ManualScheduler time = new ManualScheduler();
-    private final MemoryNetwork network =
-            new MemoryNetwork(time, new Dice(0), MemoryOptions.defaults().withDelays(NETWORK_NANOS, NETWORK_NANOS));
+    private final MemoryNetwork network = new MemoryNetwork(
+            time, new SeededRandom(0), MemoryOptions.defaults().withDelays(NETWORK_NANOS, NETWORK_NANOS));
     private final Tally tally = new Tally();
     private final LocalMember leader;
 
@@ -129,11 +129,11 @@ final class CountedCluster {
     private final class Host implements Environment {
         private final Disk disk = new CountedDisk(tally);
         private final Transport transport;
-        private final Dice dice;
+        private final SeededRandom random;
 
         Host(int number) {
             transport = new CountedTransport(network.transport(host(number)), tally);
-            dice = new Dice(number);
+            random = new SeededRandom(number);
         }
 
         @Override
@@ -153,7 +153,7 @@ final class CountedCluster {
 
         @Override
         public long random() {
-            return dice.nextLong();
+            return random.nextLong();
         }
 
         @Override

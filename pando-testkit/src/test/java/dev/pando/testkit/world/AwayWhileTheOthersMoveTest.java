@@ -89,8 +89,8 @@ final class AwayWhileTheOthersMoveTest {
         Machine first = cluster.machines().get(0);
         List<ThreadlessClient> clients = new ArrayList<>();
         cluster.machine()
-                .startClient((loop, transport) ->
-                        clients.add(new ThreadlessClient(loop, transport, new Dice(1), List.of(first.address()))));
+                .startClient((loop, transport) -> clients.add(
+                        new ThreadlessClient(loop, transport, new SeededRandom(1), List.of(first.address()))));
         cluster.await(append(clients.get(0), "to the first"));
         Machine second = cluster.machine();
         cluster.up(second, MemberBootstrap.Intent.JOIN, first);

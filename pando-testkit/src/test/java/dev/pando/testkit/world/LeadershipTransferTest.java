@@ -280,7 +280,7 @@ final class LeadershipTransferTest {
             }
             List<String> via = cluster.machines().stream().map(Machine::address).toList();
             cluster.machine().startClient((loop, transport) -> {
-                ThreadlessClient client = new ThreadlessClient(loop, transport, new Dice(1), via);
+                ThreadlessClient client = new ThreadlessClient(loop, transport, new SeededRandom(1), via);
                 keepOpen(payload -> client.append(payload.getBytes(UTF_8)));
             });
         }

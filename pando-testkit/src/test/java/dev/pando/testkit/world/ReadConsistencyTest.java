@@ -47,8 +47,8 @@ final class ReadConsistencyTest {
     private Function<Consistency, CompletableFuture<Long>> clientOf(Machine member) {
         List<ThreadlessClient> clients = new ArrayList<>();
         cluster.machine()
-                .startClient((loop, transport) ->
-                        clients.add(new ThreadlessClient(loop, transport, new Dice(1), List.of(member.address()))));
+                .startClient((loop, transport) -> clients.add(
+                        new ThreadlessClient(loop, transport, new SeededRandom(1), List.of(member.address()))));
         return level -> clients.get(0).read(SumMachine.TYPE, 0L, level);
     }
 

@@ -22,7 +22,7 @@ final class RecoveryCrashTest {
     /** @return whether it came to its end */
     private static boolean recover(Machine machine, int seed) {
         Path data = Path.of("/" + machine.host());
-        try (Recovery recovery = LocalRecovery.open(machine.disk(), new Dice(seed), data, 1)) {
+        try (Recovery recovery = LocalRecovery.open(machine.disk(), new SeededRandom(seed), data, 1)) {
             recovery.run();
         } catch (RaftException e) {
             assertThat(machine.disk().isDead()).as(e.getMessage()).isTrue();

@@ -92,7 +92,7 @@ final class SessionExpiryTest {
         List<String> via = cluster.machines().stream().map(Machine::address).toList();
         cluster.machine()
                 .startClient((loop, transport) ->
-                        clients.add(new ThreadlessClient(loop, transport, new Dice(1), via, 3 * TTL_MS)));
+                        clients.add(new ThreadlessClient(loop, transport, new SeededRandom(1), via, 3 * TTL_MS)));
         ThreadlessClient client = clients.get(0);
         cluster.await(client.append("first".getBytes(UTF_8)));
         othersAppendFor(10 * TTL_MS);

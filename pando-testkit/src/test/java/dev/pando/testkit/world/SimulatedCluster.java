@@ -40,7 +40,7 @@ import java.util.function.Predicate;
 /** A world whose machines do nothing but run members, for tests that say themselves what happens. */
 final class SimulatedCluster implements Machine.Owner {
     private final World world;
-    private final Dice dice;
+    private final SeededRandom random;
 
     /** What is to be done when the rules of a machine's member give something out, before it is carried out. */
     private final Map<Machine, Consumer<Ready>> hooks = new HashMap<>();
@@ -63,11 +63,11 @@ final class SimulatedCluster implements Machine.Owner {
 
     private SimulatedCluster(World world) {
         this.world = world;
-        dice = world.dice("test");
+        random = world.newRandom("test");
     }
 
-    Dice random() {
-        return dice;
+    SeededRandom random() {
+        return random;
     }
 
     MemoryNetwork network() {

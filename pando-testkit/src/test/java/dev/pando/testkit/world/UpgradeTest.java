@@ -428,7 +428,7 @@ final class UpgradeTest {
         upgradeAll();
         machines.forEach(Machine::crash);
         Path data = Path.of("/" + first.host());
-        try (Recovery recovery = LocalRecovery.open(first.disk(), new Dice(1), data, NEWER)) {
+        try (Recovery recovery = LocalRecovery.open(first.disk(), new SeededRandom(1), data, NEWER)) {
             recovery.run();
         }
         first.setHighestLevel(OLDER);

@@ -7,12 +7,12 @@ import java.util.random.RandomGenerator;
  * A SplitMix64 random source. Unlike the JDK's generators, it guarantees the same sequence on every Java version, so
  * that seeds stay reproducible.
  */
-public final class Dice implements RandomGenerator {
+public final class SeededRandom implements RandomGenerator {
     private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
 
     private long state;
 
-    public Dice(long seed) {
+    public SeededRandom(long seed) {
         state = seed;
     }
 
@@ -20,17 +20,17 @@ public final class Dice implements RandomGenerator {
      * Returns an independent source for one purpose, so that consuming numbers for one purpose does not affect another.
      * The purpose string is part of the seed: changing it changes every run.
      */
-    public static Dice forPurpose(long seed, String purpose) {
+    public static SeededRandom forPurpose(long seed, String purpose) {
         long mixed = mix(seed);
         for (int i = 0; i < purpose.length(); i++) {
             mixed = mix(mixed + purpose.charAt(i));
         }
-        return new Dice(mixed);
+        return new SeededRandom(mixed);
     }
 
     /** Returns a new, independent source that is seeded from this one. */
-    public Dice split() {
-        return new Dice(nextLong());
+    public SeededRandom split() {
+        return new SeededRandom(nextLong());
     }
 
     @Override
