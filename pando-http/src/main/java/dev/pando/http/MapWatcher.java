@@ -6,13 +6,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Streams map changes to one client. A slow client receives only the latest value of each key. */
+/**
+ * Streams changes of the replicated key-value map to one HTTP client. A slow client receives only the latest value of
+ * each key.
+ */
 final class MapWatcher implements StreamingResponse.Source {
     private static final int MAX_KEYS = 10_000;
     private static final long MAX_BYTES = 16 << 20;
 
     /** Changes are written in chunks of this size. Writing all at once would double the memory held per slow client. */
-    static final int PIECE_BYTES = 64 << 10;
+    static final int CHUNK_BYTES = 64 << 10;
 
     private final MapChanges changes;
     private final String watched;
@@ -74,7 +77,7 @@ final class MapWatcher implements StreamingResponse.Source {
             if (pending.size() > MAX_KEYS || (pendingBytes > MAX_BYTES && pending.size() > 1)) {
                 failure = new ProblemException(
                         Problem.OVERLOADED,
-                        "The client was too slow to keep up with the changes. Read the keys you need,"
+                        "The watch ended because the client read the map's changes too slowly. Read the keys you need,"
                                 + " then watch again.");
                 pending.clear();
             }
@@ -87,14 +90,14 @@ final class MapWatcher implements StreamingResponse.Source {
         synchronized (this) {
             failure = new ProblemException(
                     Problem.COMPACTED,
-                    "The member installed a snapshot, so changes may have been missed. Read the keys"
-                            + " you need, then watch again.");
+                    "The watch ended because the member installed a snapshot, which may have skipped changes to the"
+                            + " map. Read the keys you need, then watch again.");
         }
         outflow().iterate();
     }
 
     @Override
-    public synchronized StreamingResponse.@Nullable Piece next() {
+    public synchronized StreamingResponse.@Nullable Chunk next() {
         if (failure != null) {
             throw failure;
         }
@@ -106,14 +109,14 @@ final class MapWatcher implements StreamingResponse.Source {
             out.writeBytes(Format.EVENTS.preamble());
         }
         Iterator<Change> rest = pending.values().iterator();
-        while (rest.hasNext() && out.size() < PIECE_BYTES) {
+        while (rest.hasNext() && out.size() < CHUNK_BYTES) {
             Change change = rest.next();
             Format.EVENTS.write(out, change.version(), change.json());
             pendingBytes -= change.json().length;
             rest.remove();
         }
         hasStarted = true;
-        return StreamingResponse.Piece.of(out.toByteArray());
+        return StreamingResponse.Chunk.of(out.toByteArray());
     }
 
     @Override

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** The endpoints for health probes, metrics, the console, the OpenAPI document and problem descriptions. */
+/**
+ * The endpoints for health probes, metrics, the web console, the OpenAPI document and the description of each
+ * {@link Problem}.
+ */
 final class PlainEndpoints {
     private static final String CONSOLE = "console/";
     private static final Pattern FILE = Pattern.compile("([A-Za-z0-9_-][A-Za-z0-9._-]*/)*[A-Za-z0-9_-][A-Za-z0-9._-]*");
@@ -74,8 +77,9 @@ final class PlainEndpoints {
     }
 
     private void metrics(Exchange exchange) {
-        String text = metrics.orElseThrow(
-                        () -> new ProblemException(Problem.NOT_SERVED, "This server was started without metrics."))
+        String text = metrics.orElseThrow(() -> new ProblemException(
+                        Problem.NOT_SERVED,
+                        "This server was started without metrics. Enable them with HttpOptions.metrics."))
                 .get();
         exchange.respond(
                 200,
@@ -84,17 +88,17 @@ final class PlainEndpoints {
     }
 
     private static void problem(Exchange exchange) {
-        Problem problem = Problem.named(exchange.parameter()).orElseThrow(() -> noFile(exchange.parameter()));
+        Problem problem = Problem.named(exchange.parameter()).orElseThrow(() -> notFound(exchange));
         exchange.respond(200, problem.title() + " (status " + problem.status() + ").\n" + problem.whatToDo() + "\n");
     }
 
     private static void answerFile(Exchange exchange, String file) {
         if (!FILE.matcher(file).matches()) {
-            throw noFile(file);
+            throw notFound(exchange);
         }
         try (InputStream in = PlainEndpoints.class.getResourceAsStream(file)) {
             if (in == null) {
-                throw noFile(file);
+                throw notFound(exchange);
             }
             String ending = file.substring(file.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
             exchange.respond(200, TYPES.getOrDefault(ending, Exchange.BYTES), in.readAllBytes());
@@ -103,7 +107,8 @@ final class PlainEndpoints {
         }
     }
 
-    private static ProblemException noFile(String file) {
-        return new ProblemException(Problem.NOT_FOUND, "Not found: " + Exchange.brief(file) + ".");
+    private static ProblemException notFound(Exchange exchange) {
+        String path = String.valueOf(exchange.request().getHttpURI().getPath());
+        return new ProblemException(Problem.NOT_FOUND, "Not found: " + Exchange.brief(path) + ".");
     }
 }

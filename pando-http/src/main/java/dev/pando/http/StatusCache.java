@@ -36,7 +36,7 @@ final class StatusCache {
                         status, member.self().id(), member.log().syncs())));
     }
 
-    /** Streams the status to one client at a fixed interval. A slow client receives only the latest status. */
+    /** Streams the cluster status to one client at a fixed interval. A slow client receives only the latest status. */
     final class Watch implements StreamingResponse.Source {
         private final Format format;
         private final long everyMs;
@@ -72,7 +72,7 @@ final class StatusCache {
         }
 
         @Override
-        public synchronized StreamingResponse.@Nullable Piece next() {
+        public synchronized StreamingResponse.@Nullable Chunk next() {
             byte[] status = ready;
             if (status == null) {
                 return null;
@@ -80,7 +80,7 @@ final class StatusCache {
             ready = null;
             java.io.ByteArrayOutputStream out = new java.io.ByteArrayOutputStream();
             format.write(out, 0, status);
-            return StreamingResponse.Piece.of(out.toByteArray());
+            return StreamingResponse.Chunk.of(out.toByteArray());
         }
 
         @Override
