@@ -107,7 +107,7 @@ final class SnapshotMutants {
                     "A leader drops what a snapshot covers although a follower that answers lacks it.",
                     RAFT.edit(
                             "runtime/snapshot/LogCompactor",
-                            "Math.max(formerSnapshotIndex, Math.min(snapshotIndex, neededAfter()));",
+                            "Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));",
                             "snapshotIndex;")),
             Mutant.of(
                     "l10-transfer-starts-over",
@@ -121,11 +121,11 @@ final class SnapshotMutants {
                     "Who was named, and has no snapshot, is asked for it again at each heartbeat, instead of the leader.",
                     RAFT.edit(
                             "runtime/snapshot/SnapshotSourceSelector",
-                            "passedOver = source.equals(leader) ? null : source;",
-                            "passedOver = null;"),
+                            "failedFollower = source.equals(leader) ? null : source;",
+                            "failedFollower = null;"),
                     RAFT.edit(
                             "runtime/snapshot/SnapshotFetcher",
-                            "if (leader != null && !leader.equals(asked)) {",
+                            "if (leader != null && !leader.equals(failed)) {",
                             "if (false) {")),
             Mutant.of(
                     "p13-snapshot-that-waits-is-dropped",
@@ -134,9 +134,8 @@ final class SnapshotMutants {
             Mutant.of(
                     "p15-full-disk-ends-a-fetch-for-good",
                     "A snapshot is taken for whole although there was no room for its last pieces.",
-                    RAFT.edit("runtime/snapshot/SnapshotFetcher", """
-                            if (open.received() < fetched.fileBytes()) {
-                                return; // part of the snapshot did not fit on the disk
-                            }
-                            """, "")));
+                    RAFT.edit(
+                            "runtime/snapshot/SnapshotReceiver",
+                            "transfer().received() < snapshot.fileBytes() ? null : transfer().complete();",
+                            "transfer().complete();")));
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that Pando itself derives from the log at one index: client sessions, the configuration and the removed
  * members. It excludes application state. It is built from the previous snapshot plus the entries after it, so a
- * snapshot holds the state at its own index and nothing that was applied later.
+ * snapshot holds the state at its own index and nothing that was applied later. Not thread-safe.
  */
 public final class AppliedState {
     private static final int READ_BYTES = 1 << 20;

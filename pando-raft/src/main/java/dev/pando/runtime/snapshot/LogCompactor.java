@@ -26,7 +26,7 @@ public final class LogCompactor {
     private final NodeMonitor monitor;
     private final CorruptionListener corruption;
     private final SnapshotListener listener;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final LogStore store;
 
     /** Requests whose last entry is not yet durable on this member. Used only on the node's event loop. */
@@ -36,11 +36,11 @@ public final class LogCompactor {
      * The index of the previous snapshot, up to which the log may always be compacted. Used only on the node's event
      * loop, as is the index of the current snapshot below.
      */
-    private long formerSnapshotIndex;
+    private long previousSnapshotIndex;
 
     private long snapshotIndex;
 
-    /** Takes a snapshot. Called on the snapshots' loop. */
+    /** Takes a snapshot. Called on the snapshot loop. */
     public interface Taking {
         /**
          * Writes the snapshot and makes it current.
@@ -60,11 +60,11 @@ public final class LogCompactor {
     }
 
     /** A pending request for a snapshot. */
-    private record Request(long until, Taking taking, CompletableFuture<Void> done) {}
+    private record Request(long lastIndex, Taking taking, CompletableFuture<Void> done) {}
 
     public LogCompactor(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             CorruptionListener corruption,
             SnapshotListener listener) {
@@ -72,16 +72,16 @@ public final class LogCompactor {
         this.monitor = monitor;
         this.corruption = corruption;
         this.listener = listener;
-        this.parts = parts;
-        this.store = parts.store();
+        this.resources = resources;
+        this.store = resources.store();
         SnapshotStore.Snapshot current = store.snapshots().current();
         snapshotIndex = current == null ? 0 : current.point().index();
-        formerSnapshotIndex = snapshotIndex;
+        previousSnapshotIndex = snapshotIndex;
     }
 
     /** Starts a snapshot of events that the application supplies. Called on the node's event loop. */
-    public void begin(long until, Iterable<byte[]> events, CompletableFuture<Void> done) {
-        begin(until, snapshots -> write(until, events, snapshots), done);
+    public void begin(long lastIndex, Iterable<byte[]> events, CompletableFuture<Void> done) {
+        begin(lastIndex, snapshots -> write(lastIndex, events, snapshots), done);
     }
 
     /**
@@ -90,16 +90,16 @@ public final class LogCompactor {
      *
      * @param done completes on the callback loop
      */
-    public void begin(long until, Taking taking, CompletableFuture<Void> done) {
-        if (until > node.appliedIndex()) {
+    public void begin(long lastIndex, Taking taking, CompletableFuture<Void> done) {
+        if (lastIndex > node.appliedIndex()) {
             complete(
                     done,
-                    new IllegalArgumentException("Cannot compact the log up to index " + until
+                    new IllegalArgumentException("Cannot compact the log up to index " + lastIndex
                             + ": this member has only applied it up to index "
                             + node.appliedIndex() + ". Nothing has changed."));
             return;
         }
-        waiting.add(new Request(until, taking, done));
+        waiting.add(new Request(lastIndex, taking, done));
         proceed();
     }
 
@@ -109,10 +109,11 @@ public final class LogCompactor {
             return;
         }
         long durable = node.core().durableIndex();
-        List<Request> ready =
-                waiting.stream().filter(request -> request.until() <= durable).toList();
+        List<Request> ready = waiting.stream()
+                .filter(request -> request.lastIndex() <= durable)
+                .toList();
         waiting.removeAll(ready);
-        ready.forEach(request -> parts.snapshotLoop().execute(() -> take(request)));
+        ready.forEach(request -> resources.snapshotLoop().execute(() -> take(request)));
     }
 
     /**
@@ -124,7 +125,7 @@ public final class LogCompactor {
                 .filter(request -> request.taking().usesDiskSpace())
                 .toList();
         waiting.removeAll(usingSpace);
-        usingSpace.forEach(request -> parts.snapshotLoop().execute(() -> abandon(request)));
+        usingSpace.forEach(request -> resources.snapshotLoop().execute(() -> abandon(request)));
     }
 
     private void abandon(Request request) {
@@ -133,7 +134,7 @@ public final class LogCompactor {
             node.loop().execute(listener::roomMade);
             complete(
                     request.done(),
-                    new NotDoneException("The snapshot up to index " + request.until()
+                    new NotDoneException("The snapshot up to index " + request.lastIndex()
                             + " was discarded because the log needs its disk space. Nothing has changed."));
         } catch (IOException e) {
             complete(request.done(), MemberLoops.storageFailed(e));
@@ -154,7 +155,7 @@ public final class LogCompactor {
                     new NotDoneException(
                             "Not enough disk space for a snapshot: " + e.getMessage() + " Nothing has changed.", e));
         } catch (CorruptLogException e) { // in the snapshot's input; nothing has been written yet
-            corruption.found(e, () -> parts.snapshotLoop().execute(() -> take(request)));
+            corruption.found(e, () -> resources.snapshotLoop().execute(() -> take(request)));
         } catch (IOException e) {
             complete(request.done(), MemberLoops.storageFailed(e));
             node.loop().execute(() -> node.storageFailed(e));
@@ -164,12 +165,12 @@ public final class LogCompactor {
     }
 
     /** Writes a snapshot of events. Returns whether it became the current snapshot. */
-    private boolean write(long until, Iterable<byte[]> events, SnapshotStore snapshots) throws IOException {
+    private boolean write(long lastIndex, Iterable<byte[]> events, SnapshotStore snapshots) throws IOException {
         SnapshotStore.Snapshot current = snapshots.current();
-        if (current != null && current.point().index() >= until) {
+        if (current != null && current.point().index() >= lastIndex) {
             return false;
         }
-        AppliedState state = AppliedState.at(until, store);
+        AppliedState state = AppliedState.at(lastIndex, store);
         if (state == null) {
             return false;
         }
@@ -190,13 +191,13 @@ public final class LogCompactor {
             return; // the caller is notified that the member has stopped
         }
         if (current.point().index() > snapshotIndex) {
-            formerSnapshotIndex = snapshotIndex;
+            previousSnapshotIndex = snapshotIndex;
             snapshotIndex = current.point().index();
             monitor.tookSnapshot(current);
         }
         corruption.hasSnapshot();
-        long upTo = Math.max(formerSnapshotIndex, Math.min(snapshotIndex, neededAfter()));
-        parts.writerLoop().execute(() -> {
+        long upTo = Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));
+        resources.writerLoop().execute(() -> {
             try {
                 long base = store.compact(upTo);
                 node.loop().execute(() -> {
@@ -213,19 +214,19 @@ public final class LogCompactor {
     }
 
     /** Returns the lowest match index of the responsive followers, or {@code Long.MAX_VALUE} if there are none. */
-    private long neededAfter() {
-        long least = Long.MAX_VALUE;
+    private long minFollowerMatchIndex() {
+        long min = Long.MAX_VALUE;
         for (FollowerStatus follower : node.core().followers()) {
             if (follower.hasAnswered() && follower.silentTicks() < node.electionTicks()) {
-                least = Math.min(least, follower.matchIndex());
+                min = Math.min(min, follower.matchIndex());
             }
         }
-        return least;
+        return min;
     }
 
     /** Completes the future on the callback loop, off the node's event loop. A null failure means success. */
     private void complete(CompletableFuture<Void> done, @Nullable RuntimeException failure) {
-        parts.callbackLoop().execute(() -> {
+        resources.callbackLoop().execute(() -> {
             if (failure == null) {
                 done.complete(null);
             } else {

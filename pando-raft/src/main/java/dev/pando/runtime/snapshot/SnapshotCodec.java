@@ -7,6 +7,8 @@ import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -22,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes and decodes the content of a snapshot ({@code docs/reference/storage-format.md}). The client sessions at the
  * snapshot's index come first. They are followed either by the events that the application supplied, or by the cached
- * command results and the state of each state machine.
+ * command results and the state of each state machine. Runs on the calling thread.
  */
 public final class SnapshotCodec {
     /** The maximum size of one event. */
     static final int MAX_EVENT_BYTES = 64 << 20;
 
     private static final int FORMAT = 2;
-    private static final int OF_EVENTS = 0;
-    private static final int OF_MACHINES = 1;
+    private static final int TYPE_EVENTS = 0;
+    private static final int TYPE_MACHINES = 1;
     private static final int END = -1;
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -41,7 +43,7 @@ public final class SnapshotCodec {
 
     /** Writes a complete snapshot of events that the application supplies. */
     static void write(SnapshotStore.Writer writer, SessionTable sessions, Iterable<byte[]> events) throws IOException {
-        DataOutputStream out = begin(writer, sessions, OF_EVENTS);
+        DataOutputStream out = begin(writer, sessions, TYPE_EVENTS);
         for (byte[] event : events) {
             if (event.length > MAX_EVENT_BYTES) {
                 throw new IllegalArgumentException("A snapshot event has " + event.length + " bytes, but the limit is "
@@ -61,7 +63,7 @@ public final class SnapshotCodec {
             List<ResultCache.Result> results,
             List<Content> machines)
             throws IOException {
-        DataOutputStream out = begin(writer, sessions, OF_MACHINES);
+        DataOutputStream out = begin(writer, sessions, TYPE_MACHINES);
         out.writeInt(results.size());
         for (ResultCache.Result result : results) {
             out.writeLong(result.session());
@@ -72,7 +74,7 @@ public final class SnapshotCodec {
         out.writeInt(machines.size());
         for (Content machine : machines) {
             out.writeUTF(machine.name());
-            Blocks blocks = new Blocks(out);
+            BlockOutputStream blocks = new BlockOutputStream(out);
             try {
                 machine.view().writeTo(blocks);
             } catch (StorageException e) {
@@ -86,22 +88,22 @@ public final class SnapshotCodec {
         out.flush();
     }
 
-    private static DataOutputStream begin(SnapshotStore.Writer writer, SessionTable sessions, int of)
+    private static DataOutputStream begin(SnapshotStore.Writer writer, SessionTable sessions, int type)
             throws IOException {
-        DataOutputStream out = new DataOutputStream(new java.io.BufferedOutputStream(stream(writer), BUFFER_BYTES));
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(stream(writer), BUFFER_BYTES));
         out.writeByte(FORMAT);
         writeSessions(out, sessions);
-        out.writeByte(of);
+        out.writeByte(type);
         return out;
     }
 
     /** Frames a state machine's output, whose length is unknown in advance, as blocks that end with an empty one. */
-    private static final class Blocks extends OutputStream {
+    private static final class BlockOutputStream extends OutputStream {
         private final DataOutputStream out;
         private final byte[] block = new byte[BUFFER_BYTES];
         private int filled;
 
-        Blocks(DataOutputStream out) {
+        BlockOutputStream(DataOutputStream out) {
             this.out = out;
         }
 
@@ -116,16 +118,16 @@ public final class SnapshotCodec {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             int from = offset;
-            int left = length;
-            while (left > 0) {
+            int remaining = length;
+            while (remaining > 0) {
                 if (filled == block.length) {
                     flushBlock();
                 }
-                int part = Math.min(left, block.length - filled);
-                System.arraycopy(bytes, from, block, filled, part);
-                filled += part;
-                from += part;
-                left -= part;
+                int count = Math.min(remaining, block.length - filled);
+                System.arraycopy(bytes, from, block, filled, count);
+                filled += count;
+                from += count;
+                remaining -= count;
             }
         }
 
@@ -147,7 +149,7 @@ public final class SnapshotCodec {
         List<Session> all = sessions.sorted();
         out.writeInt(all.size());
         for (Session session : all) {
-            write(out, session);
+            writeSession(out, session);
         }
     }
 
@@ -155,12 +157,12 @@ public final class SnapshotCodec {
         int count = in.readInt();
         List<Session> sessions = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            sessions.add(session(in));
+            sessions.add(readSession(in));
         }
         return SessionTable.of(sessions);
     }
 
-    private static Session session(DataInputStream in) throws IOException {
+    private static Session readSession(DataInputStream in) throws IOException {
         long id = in.readLong();
         MemberId owner = in.readBoolean() ? new MemberId(in.readLong(), in.readLong()) : null;
         long ttlMs = in.readLong();
@@ -176,7 +178,7 @@ public final class SnapshotCodec {
         return new Session(id, owner, ttlMs, openedIndex, lastSequence, lastIndex, lastTimeMs, runs);
     }
 
-    private static void write(DataOutputStream out, Session session) throws IOException {
+    private static void writeSession(DataOutputStream out, Session session) throws IOException {
         MemberId owner = session.owner();
         out.writeLong(session.id());
         out.writeBoolean(owner != null);
@@ -208,7 +210,7 @@ public final class SnapshotCodec {
 
         /** @throws StorageException if this version does not support the snapshot's format */
         public Input(SnapshotStore.Reader reader) throws IOException {
-            in = new DataInputStream(new java.io.BufferedInputStream(stream(reader), BUFFER_BYTES));
+            in = new DataInputStream(new BufferedInputStream(stream(reader), BUFFER_BYTES));
             int format = in.readUnsignedByte();
             if (format != FORMAT) {
                 throw new StorageException("The snapshot up to index "
@@ -225,12 +227,12 @@ public final class SnapshotCodec {
 
         /** Returns whether the snapshot holds state machines rather than events. Call after {@link #sessions}. */
         public boolean isOfMachines() throws IOException {
-            int of = in.readUnsignedByte();
-            if (of != OF_EVENTS && of != OF_MACHINES) {
+            int type = in.readUnsignedByte();
+            if (type != TYPE_EVENTS && type != TYPE_MACHINES) {
                 throw new StorageException(
-                        "The snapshot has content type " + of + ", which this version of Pando does not support.");
+                        "The snapshot has content type " + type + ", which this version of Pando does not support.");
             }
-            return of == OF_MACHINES;
+            return type == TYPE_MACHINES;
         }
 
         /** Reads the cached command results, which come first in a snapshot of state machines. */
@@ -262,15 +264,16 @@ public final class SnapshotCodec {
         /** Returns the state that the state machine wrote. The caller must read it to the end. */
         public InputStream content() {
             return new InputStream() {
-                private int left;
+                private int remaining;
                 private boolean isAtEnd;
 
                 private boolean hasMore() throws IOException {
-                    if (left == 0 && !isAtEnd) {
-                        left = in.readInt();
-                        isAtEnd = left == 0;
-                        if (left < 0 || left > BUFFER_BYTES) {
-                            throw new StorageException("A snapshot block has an invalid length: " + left + " bytes.");
+                    if (remaining == 0 && !isAtEnd) {
+                        remaining = in.readInt();
+                        isAtEnd = remaining == 0;
+                        if (remaining < 0 || remaining > BUFFER_BYTES) {
+                            throw new StorageException(
+                                    "A snapshot block has an invalid length: " + remaining + " bytes.");
                         }
                     }
                     return !isAtEnd;
@@ -281,7 +284,7 @@ public final class SnapshotCodec {
                     if (!hasMore()) {
                         return -1;
                     }
-                    left--;
+                    remaining--;
                     return in.readUnsignedByte();
                 }
 
@@ -293,10 +296,10 @@ public final class SnapshotCodec {
                     if (!hasMore()) {
                         return -1;
                     }
-                    int part = Math.min(length, left);
-                    in.readFully(target, offset, part);
-                    left -= part;
-                    return part;
+                    int count = Math.min(length, remaining);
+                    in.readFully(target, offset, count);
+                    remaining -= count;
+                    return count;
                 }
             };
         }

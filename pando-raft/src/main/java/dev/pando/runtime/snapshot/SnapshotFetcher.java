@@ -8,7 +8,6 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.log.DiskFullBackoff;
 import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageFullException;
 import dev.pando.transport.Packet;
 import java.io.IOException;
@@ -20,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * fetch from. Runs on the node's event loop; disk writes run on the snapshot loop.
  */
 final class SnapshotFetcher {
-    /** The maximum number of chunks requested but not yet received. */
-    private static final int WINDOW = 4;
+    private static final long WINDOW_BYTES = 4L * Packet.SnapshotRead.MAX_BYTES;
 
     /**
      * Election timeouts without a chunk before a retry, which goes to another member if the source has sent nothing.
@@ -36,7 +34,7 @@ final class SnapshotFetcher {
 
     private final NodeContext node;
     private final SnapshotListener listener;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final SnapshotSourceSelector sources = new SnapshotSourceSelector();
     private final DiskFullBackoff diskFull = DiskFullBackoff.askedSeldom();
     private final LogThrottle logThrottle;
@@ -49,42 +47,41 @@ final class SnapshotFetcher {
     private long minIndex;
     private long requestId;
 
-    /** Whether the snapshot query has been sent. */
-    private boolean isQuerySent;
+    private State state = State.IDLE;
 
-    /** The snapshot that the source offered; null until the offer arrives. */
-    private Packet.@Nullable SnapshotOffer offer;
-
-    private SnapshotStore.@Nullable Transfer transfer;
-
-    /** The offset of the next chunk to request. */
-    private long requestedTo;
-
-    /** The offset of the next chunk to write. */
-    private long receivedTo;
-
-    /** Whether all chunks have arrived, so that the snapshot is being verified or installed. */
-    private boolean isComplete;
+    /** Downloads the snapshot that the source offered; null until the offer arrives. */
+    private @Nullable SnapshotReceiver receiver;
 
     /**
      * Ticks since the source last sent data. Ticks do not count while this member waits for its own disk or is itself
      * partitioned from the cluster.
      */
-    private int silentTicks;
+    private int idleTicks;
 
     /** The number of pending tasks on this member's disk. */
     private int diskTasks;
 
-    SnapshotFetcher(NodeContext node, NodeResources parts, SnapshotListener listener) {
+    /** The progress of the current request. */
+    private enum State {
+        /** No query has been sent. If there is a source, the next tick sends one. */
+        IDLE,
+        AWAITING_OFFER,
+        OPENING_FILE,
+        RECEIVING,
+        /** All chunks have arrived, and the snapshot is being verified. */
+        COMPLETING
+    }
+
+    SnapshotFetcher(NodeContext node, NodeResources resources, SnapshotListener listener) {
         this.node = node;
         this.listener = listener;
-        this.parts = parts;
+        this.resources = resources;
         this.logThrottle = new LogThrottle(node.loop());
     }
 
     /** Starts or continues a fetch. Called repeatedly for as long as the Raft core needs a snapshot. */
-    void fetch(Ready.Fetch wanted) {
-        minIndex = wanted.minIndex();
+    void fetch(Ready.Fetch request) {
+        minIndex = request.minIndex();
         MemberId current = source;
         if (current == null
                 && diskFull.isLacking()
@@ -92,7 +89,7 @@ final class SnapshotFetcher {
             return;
         }
         if (current == null) {
-            begin(sources.choose(wanted.source(), node.core().leader()));
+            begin(sources.choose(request.source(), node.core().leader()));
         } else if (isOutdated()) {
             // The leader has taken a newer snapshot in the meantime, and its own snapshot stays usable longest.
             sources.abandonSource(current, node.core().leader());
@@ -102,7 +99,7 @@ final class SnapshotFetcher {
 
     /** Returns whether the snapshot being fetched no longer reaches the required index. */
     private boolean isOutdated() {
-        return offer != null && offer.point().index() < minIndex && !isComplete;
+        return receiver != null && receiver.snapshot().point().index() < minIndex && state != State.COMPLETING;
     }
 
     private void begin(MemberId from) {
@@ -115,158 +112,134 @@ final class SnapshotFetcher {
     private void sendQuery(MemberId from) {
         cancelRequest();
         requestId = node.nextRequestId();
-        isQuerySent = node.sendTo(from, new Packet.SnapshotQuery(requestId, minIndex));
+        if (node.sendTo(from, new Packet.SnapshotQuery(requestId, minIndex))) {
+            state = State.AWAITING_OFFER;
+        }
     }
 
     /** Stops fetching. The part received so far stays on disk. */
-    private void end() {
+    void end() {
         cancelRequest();
         source = null;
-        silentTicks = 0;
+        idleTicks = 0;
     }
 
     /** Cancels the current request, so that late responses to it are ignored. */
     private void cancelRequest() {
-        SnapshotStore.Transfer open = transfer;
-        if (open != null) {
-            onDisk(open::close);
+        if (receiver != null && state != State.OPENING_FILE) { // opened() closes a file that is still being opened
+            onDisk(receiver::close);
         }
-        offer = null;
-        transfer = null;
-        isQuerySent = false;
-        isComplete = false;
+        receiver = null;
+        state = State.IDLE;
         requestId = 0;
     }
 
-    /** Abandons a source that has no usable snapshot. The next source is the leader, or a member that it names. */
+    /**
+     * Abandons a source that has no usable snapshot or has timed out, and fetches from the leader. If the leader was
+     * that source, its next heartbeat names another.
+     */
     private void abandonSource() {
-        MemberId current = source;
+        MemberId failed = source;
         end();
-        if (current != null) {
-            sources.abandonSource(current, node.core().leader());
-            fallBackToLeader(current);
+        if (failed != null) {
+            MemberId leader = node.core().leader();
+            sources.abandonSource(failed, leader);
+            if (leader != null && !leader.equals(failed)) {
+                begin(leader);
+            }
         }
     }
 
-    /** Fetches from the leader, unless the leader was the failed source: then its next heartbeat names a source. */
-    private void fallBackToLeader(MemberId asked) {
-        MemberId leader = node.core().leader();
-        if (leader != null && !leader.equals(asked)) {
-            begin(leader);
-        }
-    }
-
-    void offered(MemberId from, Packet.SnapshotOffer offered) {
-        if (!from.equals(source) || offered.requestId() != requestId || offer != null) {
+    void offered(MemberId from, Packet.SnapshotOffer offer) {
+        if (!from.equals(source) || offer.requestId() != requestId || receiver != null) {
             return;
         }
-        if (offered.point().index() < minIndex) {
+        if (offer.point().index() < minIndex) {
             abandonSource(); // older than the snapshot that was requested
             return;
         }
-        offer = offered;
-        long id = requestId;
+        SnapshotReceiver download = new SnapshotReceiver(offer, WINDOW_BYTES);
+        receiver = download;
+        state = State.OPENING_FILE;
         onDisk(() -> {
-            SnapshotStore.Transfer begun = parts.store()
-                    .snapshots()
-                    .receive(new SnapshotStore.Snapshot(offered.point(), offered.snapshot(), offered.fileBytes()));
-            long received = begun.received();
-            node.loop().execute(() -> begun(id, from, offered, begun, received));
+            long offset = download.open(resources.store().snapshots()::receive);
+            node.loop().execute(() -> opened(from, download, offset));
         });
     }
 
-    private void begun(
-            long id, MemberId from, Packet.SnapshotOffer offered, SnapshotStore.Transfer begun, long received) {
-        sources.has(from, received > 0);
-        if (requestId != id) {
-            onDisk(begun::close);
+    private void opened(MemberId from, SnapshotReceiver download, long offset) {
+        sources.recordPartial(from, offset > 0);
+        if (receiver != download) {
+            onDisk(download::close);
             return;
         }
-        transfer = begun;
-        requestedTo = received;
-        receivedTo = received;
-        if (received > 0) {
+        state = State.RECEIVING;
+        download.resumeAt(offset);
+        if (offset > 0) {
             node.log()
                     .info(
                             "Resuming the transfer of the snapshot up to index {} at byte {} of {}.",
-                            offered.point().index(),
-                            received,
-                            offered.fileBytes());
+                            download.snapshot().point().index(),
+                            offset,
+                            download.snapshot().fileBytes());
         }
-        requestChunks();
+        if (download.hasAllChunks()) {
+            complete(from, download);
+        } else {
+            requestChunks(from, download);
+        }
     }
 
     void chunkReceived(MemberId from, Packet.SnapshotPiece chunk) {
-        Packet.SnapshotOffer fetched = offer;
-        SnapshotStore.Transfer open = transfer;
-        if (!from.equals(source)
-                || fetched == null
-                || open == null
+        SnapshotReceiver download = receiver;
+        if (download == null
+                || state != State.RECEIVING
+                || !from.equals(source)
                 || chunk.requestId() != requestId
-                || chunk.snapshot() != fetched.snapshot()
-                || chunk.position() != receivedTo
-                || isComplete) {
+                || !download.isNext(chunk)) {
             return;
         }
-        int bytes = chunk.bytes().remaining();
-        if (bytes == 0 || receivedTo + bytes > fetched.fileBytes()) {
+        if (!download.accept(chunk)) {
+            int bytes = chunk.bytes().remaining();
             node.log().warn("Received a snapshot chunk of invalid size ({} bytes); retrying the transfer.", bytes);
             abandonSource();
             return;
         }
-        silentTicks = 0;
-        long position = receivedTo;
-        receivedTo += bytes;
-        long id = requestId;
+        idleTicks = 0;
         onDisk(() -> {
-            if (open.received() != position) {
-                return; // an earlier chunk did not fit on the disk
+            if (download.write(chunk)) {
+                node.loop().execute(() -> chunkWritten(from, download));
             }
-            open.append(chunk.bytes().duplicate());
-            node.loop().execute(() -> {
-                if (requestId == id) {
-                    sources.has(from, true);
-                    silentTicks = 0;
-                    requestChunks();
-                }
-            });
         });
-        if (receivedTo == fetched.fileBytes()) {
-            complete(from, open, fetched, id);
+        if (download.hasAllChunks()) {
+            complete(from, download);
         }
     }
 
-    /** Requests more chunks. Called as chunks are written, which bounds the data waiting in memory. */
-    private void requestChunks() {
-        Packet.SnapshotOffer fetched = offer;
-        SnapshotStore.Transfer open = transfer;
-        MemberId from = source;
-        if (fetched == null || open == null || from == null || isComplete) {
-            return;
-        }
-        if (receivedTo == fetched.fileBytes()) {
-            complete(from, open, fetched, requestId);
-            return;
-        }
-        long most = Packet.SnapshotRead.MAX_BYTES;
-        while (requestedTo < fetched.fileBytes() && requestedTo < receivedTo + WINDOW * most) {
-            node.sendTo(from, new Packet.SnapshotRead(requestId, fetched.snapshot(), requestedTo, (int) most));
-            requestedTo += most;
-        }
-    }
-
-    private void complete(MemberId from, SnapshotStore.Transfer open, Packet.SnapshotOffer fetched, long id) {
-        if (isComplete) {
-            return;
-        }
-        isComplete = true;
-        onDisk(() -> {
-            if (open.received() < fetched.fileBytes()) {
-                return; // part of the snapshot did not fit on the disk
+    /** Requests more chunks only as earlier ones are written, which bounds the data waiting in memory. */
+    private void chunkWritten(MemberId from, SnapshotReceiver download) {
+        if (receiver == download) {
+            sources.recordPartial(from, true);
+            idleTicks = 0;
+            if (state == State.RECEIVING) {
+                requestChunks(from, download);
             }
-            SnapshotPoint point = open.complete();
+        }
+    }
+
+    private void requestChunks(MemberId from, SnapshotReceiver download) {
+        download.requestChunks(request -> node.sendTo(from, request.apply(requestId)));
+    }
+
+    private void complete(MemberId from, SnapshotReceiver download) {
+        state = State.COMPLETING;
+        onDisk(() -> {
+            SnapshotPoint point = download.complete();
+            if (point == null) {
+                return; // the write that failed has reported the full disk
+            }
             node.loop().execute(() -> {
-                if (requestId == id && !node.isStopped()) {
+                if (receiver == download && !node.isStopped()) {
                     node.log().info("Received the snapshot up to index {}.", point.index());
                     sources.reset();
                     diskFull.isThere();
@@ -278,27 +251,27 @@ final class SnapshotFetcher {
     }
 
     /** Handles a rejection from another member. Returns whether it was for this fetcher's current request. */
-    boolean refused(MemberId from, Packet.Refused refused) {
-        boolean isOurs = from.equals(source) && refused.requestId() == requestId;
-        if (isOurs) {
+    boolean rejected(MemberId from, Packet.Refused refused) {
+        boolean isCurrent = from.equals(source) && refused.requestId() == requestId;
+        if (isCurrent) {
             String message = "Member " + from.brief() + " rejected a snapshot request: "
                     + refused.refusal().detail();
             if (!message.equals(lastRejection)) { // the request is retried repeatedly
                 node.log().info(message);
                 lastRejection = message;
             }
-            if (offer == null) {
+            if (receiver == null) {
                 abandonSource();
             } else {
                 cancelRequest(); // the source restarted or expired the transfer: retry at the next tick
             }
         }
-        return isOurs;
+        return isCurrent;
     }
 
     void tick() {
         MemberId current = source;
-        if (current == null || isComplete || diskTasks > 0) {
+        if (current == null || state == State.COMPLETING || diskTasks > 0) {
             return;
         }
         if (node.core().commitIndex() >= minIndex) {
@@ -309,37 +282,28 @@ final class SnapshotFetcher {
         if (!node.core().canCommit()) {
             return; // no other member is known to be reachable
         }
-        silentTicks++;
+        idleTicks++;
         int timeoutTicks = RETRY_ELECTION_TIMEOUTS * node.electionTicks();
-        if (silentTicks
-                >= (sources.hasPartOf(current) ? PARTIAL_ELECTION_TIMEOUTS * node.electionTicks() : timeoutTicks)) {
-            end();
-            sources.abandonSource(current, node.core().leader());
-            fallBackToLeader(current);
-        } else if (!isQuerySent || silentTicks % timeoutTicks == 0) {
+        if (idleTicks
+                >= (sources.hasPartialFrom(current)
+                        ? PARTIAL_ELECTION_TIMEOUTS * node.electionTicks()
+                        : timeoutTicks)) {
+            abandonSource();
+        } else if (state == State.IDLE || idleTicks % timeoutTicks == 0) {
             sendQuery(current);
         }
-    }
-
-    void close() {
-        end();
-    }
-
-    /** An operation that uses the disk. */
-    private interface DiskTask {
-        void run() throws IOException;
     }
 
     private void onDisk(DiskTask task) {
         long id = requestId;
         diskTasks++;
-        parts.snapshotLoop().execute(() -> {
+        resources.snapshotLoop().execute(() -> {
             try {
                 task.run();
             } catch (StorageFullException e) {
-                failed(id, () -> onDiskFull(e));
+                ifCurrent(id, () -> onDiskFull(e));
             } catch (CorruptLogException e) {
-                failed(id, () -> {
+                ifCurrent(id, () -> {
                     node.log().warn("Received a corrupt snapshot; fetching it again: {}", e.getMessage());
                     abandonSource();
                 });
@@ -351,10 +315,10 @@ final class SnapshotFetcher {
         });
     }
 
-    private void failed(long id, Runnable then) {
+    private void ifCurrent(long id, Runnable task) {
         node.loop().execute(() -> {
             if (requestId == id) {
-                then.run();
+                task.run();
             }
         });
     }

@@ -21,24 +21,24 @@ public final class SnapshotInstaller {
     private final NodeMonitor monitor;
     private final CorruptionListener corruption;
     private final SnapshotListener listener;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final Applier applier;
 
     /** The member that served the most recently fetched snapshot. */
     private @Nullable MemberId source;
 
     /** The snapshot after which the log was reset, until that reset is durable; otherwise null. */
-    private @Nullable SnapshotPoint awaited;
+    private @Nullable SnapshotPoint pending;
 
     /**
      * The number of loads in progress. A member can receive a snapshot while it still loads one at startup; only the
      * last load takes effect.
      */
-    private int loading;
+    private int loadsInFlight;
 
     public SnapshotInstaller(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             CorruptionListener corruption,
             SnapshotListener listener,
@@ -47,13 +47,13 @@ public final class SnapshotInstaller {
         this.monitor = monitor;
         this.corruption = corruption;
         this.listener = listener;
-        this.parts = parts;
+        this.resources = resources;
         this.applier = applier;
     }
 
     /** Loads the current snapshot, if there is one. Called when the member starts. */
     public void resume() {
-        if (parts.store().snapshots().current() != null) {
+        if (resources.store().snapshots().current() != null) {
             applier.hold();
             load();
         }
@@ -76,20 +76,20 @@ public final class SnapshotInstaller {
 
     /** Suspends applying, because the Raft core has reset the log to start after a snapshot. */
     public void begin(SnapshotPoint point) {
-        awaited = point;
+        pending = point;
         applier.hold();
     }
 
     /** Returns whether a fetched snapshot is waiting to replace the log. No other may be fetched in that time. */
     public boolean isUnderWay() {
-        return awaited != null;
+        return pending != null;
     }
 
-    /** Loads the awaited snapshot once the log reset is durable. Called when the durable index advances. */
+    /** Loads the pending snapshot once the log reset is durable. Called when the durable index advances. */
     public void proceed() {
-        SnapshotPoint point = awaited;
+        SnapshotPoint point = pending;
         if (point != null && node.core().durableIndex() >= point.index()) {
-            awaited = null;
+            pending = null;
             corruption.hasSnapshot();
             monitor.receivedSnapshot(Objects.requireNonNull(source), point);
             load();
@@ -97,14 +97,14 @@ public final class SnapshotInstaller {
     }
 
     private void load() {
-        loading++;
-        parts.snapshotLoop().execute(() -> {
+        loadsInFlight++;
+        resources.snapshotLoop().execute(() -> {
             try {
-                AppliedState state = AppliedState.ofSnapshot(parts.store().snapshots());
+                AppliedState state = AppliedState.ofSnapshot(resources.store().snapshots());
                 node.loop().execute(() -> loaded(state));
             } catch (IOException e) {
                 corruption.found(e, () -> {
-                    loading--;
+                    loadsInFlight--;
                     load();
                 });
             }
@@ -112,8 +112,8 @@ public final class SnapshotInstaller {
     }
 
     private void loaded(AppliedState state) {
-        loading--;
-        if (!node.isStopped() && awaited == null && loading == 0) {
+        loadsInFlight--;
+        if (!node.isStopped() && pending == null && loadsInFlight == 0) {
             listener.installed(state);
             applier.goOnAfter(state.point().index());
         }

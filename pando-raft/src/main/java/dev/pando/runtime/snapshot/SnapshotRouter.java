@@ -15,40 +15,40 @@ import java.util.function.Consumer;
  */
 public final class SnapshotRouter {
     private final NodeContext node;
-    private final SnapshotFetcher fetch;
+    private final SnapshotFetcher fetcher;
     private final SnapshotServer server;
 
     public SnapshotRouter(
-            NodeContext node, NodeResources parts, CorruptionListener corruption, SnapshotListener listener) {
+            NodeContext node, NodeResources resources, CorruptionListener corruption, SnapshotListener listener) {
         this.node = node;
-        this.fetch = new SnapshotFetcher(node, parts, listener);
-        this.server = new SnapshotServer(node, parts, corruption);
+        this.fetcher = new SnapshotFetcher(node, resources, listener);
+        this.server = new SnapshotServer(node, resources, corruption);
     }
 
-    public void fetch(Ready.Fetch wanted) {
-        fetch.fetch(wanted);
+    public void fetch(Ready.Fetch request) {
+        fetcher.fetch(request);
     }
 
     /** Handles a packet from a member. Returns whether it belonged to a snapshot transfer. */
     public boolean received(MemberId from, Packet packet) {
-        if (serve(from, packet, answer -> node.sendTo(from, answer))) {
+        if (serve(from, packet, response -> node.sendTo(from, response))) {
             return true;
         } else if (packet instanceof Packet.SnapshotOffer offer) {
-            fetch.offered(from, offer);
-        } else if (packet instanceof Packet.SnapshotPiece piece) {
-            fetch.chunkReceived(from, piece);
+            fetcher.offered(from, offer);
+        } else if (packet instanceof Packet.SnapshotPiece chunk) {
+            fetcher.chunkReceived(from, chunk);
         } else {
-            return packet instanceof Packet.Refused refused && fetch.refused(from, refused);
+            return packet instanceof Packet.Refused refused && fetcher.rejected(from, refused);
         }
         return true;
     }
 
     /**
      * Serves a peer that is repairing its log at startup. That peer does not act as a member yet, so it is identified
-     * only by its process.
+     * only by the incarnation of its process.
      */
-    public void asked(Connection connection, long process, Packet packet) {
-        serve(new MemberId(0, process), packet, answer -> node.answer(connection, answer));
+    public void asked(Connection connection, long incarnation, Packet packet) {
+        serve(new MemberId(0, incarnation), packet, response -> node.answer(connection, response));
     }
 
     private boolean serve(MemberId requester, Packet packet, Consumer<Packet> reply) {
@@ -63,12 +63,12 @@ public final class SnapshotRouter {
     }
 
     public void tick() {
-        fetch.tick();
+        fetcher.tick();
         server.tick();
     }
 
     public void close() {
-        fetch.close();
+        fetcher.end();
         server.close();
     }
 }

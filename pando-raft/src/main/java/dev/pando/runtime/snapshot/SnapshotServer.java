@@ -33,29 +33,29 @@ final class SnapshotServer {
     private static final int MAX_PENDING_READS = 16;
 
     /** The number of bytes read in one step when a snapshot is verified. */
-    private static final int CHECKED_BYTES = 1 << 20;
+    private static final int VERIFY_STEP_BYTES = 1 << 20;
 
     private final NodeContext node;
     private final CorruptionListener corruption;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final long bytesPerSecond;
-    private final Map<MemberId, Served> served = new TreeMap<>();
-    private long now;
+    private final Map<MemberId, Transfer> transfers = new TreeMap<>();
+    private long ticks;
 
     /** The round-robin order of members with queued requests. Each member appears at most once. */
-    private final Deque<MemberId> turns = new ArrayDeque<>();
+    private final Deque<MemberId> queue = new ArrayDeque<>();
 
     /** Whether a snapshot is being verified because a member appears to have received it corrupt. */
-    private boolean isChecking;
+    private boolean isVerifying;
 
     /** Whether the rate limit is delaying the next chunk. */
     private boolean isThrottled;
 
     /** The state of one member's transfer. */
-    private static final class Served {
+    private static final class Transfer {
         final SnapshotStore.Reader reader;
         final Deque<PendingRead> pending = new ArrayDeque<>();
-        long untilTick;
+        long expiryTick;
 
         /**
          * Whether the last chunk was requested. A member that then requests the first chunk has discarded its copy, and
@@ -63,37 +63,36 @@ final class SnapshotServer {
          */
         boolean isReadToEnd;
 
-        Served(SnapshotStore.Reader reader, long untilTick) {
+        Transfer(SnapshotStore.Reader reader) {
             this.reader = reader;
-            this.untilTick = untilTick;
         }
     }
 
     /** The part of a read request that has not been served yet. */
     private record PendingRead(long requestId, long position, int bytes, Consumer<Packet> reply) {}
 
-    SnapshotServer(NodeContext node, NodeResources parts, CorruptionListener corruption) {
+    SnapshotServer(NodeContext node, NodeResources resources, CorruptionListener corruption) {
         this.node = node;
         this.corruption = corruption;
-        this.parts = parts;
-        this.bytesPerSecond = parts.snapshotBytesPerSecond();
+        this.resources = resources;
+        this.bytesPerSecond = resources.snapshotBytesPerSecond();
     }
 
     void query(MemberId from, Packet.SnapshotQuery query, Consumer<Packet> reply) {
-        Served begun = served.get(from);
-        if (begun != null && begun.reader.snapshot().point().index() >= query.minIndex()) {
-            begun.pending.clear();
-            offer(query, begun, reply); // the member may already have part of this snapshot
+        Transfer transfer = transfers.get(from);
+        if (transfer != null && transfer.reader.snapshot().point().index() >= query.minIndex()) {
+            transfer.pending.clear();
+            offer(query, transfer, reply); // the member may already have part of this snapshot
             return;
         }
         end(from);
-        if (parts.store().snapshots().isDamaged()) {
+        if (resources.store().snapshots().isDamaged()) {
             corruption.isSnapshotWanted();
-            reply.accept(refused(query.requestId(), "This member's snapshot is corrupt."));
+            reply.accept(rejection(query.requestId(), "This member's snapshot is corrupt."));
             return;
         }
         onReader(() -> {
-            SnapshotStore.Reader reader = parts.store().snapshots().open();
+            SnapshotStore.Reader reader = resources.store().snapshots().open();
             node.loop().execute(() -> opened(from, query, reader, reply));
         });
     }
@@ -101,67 +100,68 @@ final class SnapshotServer {
     private void opened(
             MemberId from, Packet.SnapshotQuery query, SnapshotStore.@Nullable Reader reader, Consumer<Packet> reply) {
         if (reader == null) {
-            reply.accept(refused(query.requestId(), "This member has no snapshot."));
+            reply.accept(rejection(query.requestId(), "This member has no snapshot."));
             return;
         }
         SnapshotStore.Snapshot snapshot = reader.snapshot();
         end(from); // in case the member sent the query twice
         if (node.isStopped() || snapshot.point().index() < query.minIndex()) {
-            onReader(() -> close(reader));
-            reply.accept(refused(
+            closeLater(reader);
+            reply.accept(rejection(
                     query.requestId(),
                     "This member's snapshot only covers the log up to index "
                             + snapshot.point().index() + "."));
             return;
         }
-        Served begun = new Served(reader, now + idleTimeoutTicks());
-        served.put(from, begun);
-        offer(query, begun, reply);
+        Transfer transfer = new Transfer(reader);
+        transfers.put(from, transfer);
+        offer(query, transfer, reply);
     }
 
     private void end(MemberId member) {
-        Served ended = served.remove(member);
+        Transfer ended = transfers.remove(member);
         if (ended != null) {
-            onReader(() -> close(ended.reader));
+            closeLater(ended.reader);
         }
     }
 
-    private void offer(Packet.SnapshotQuery query, Served begun, Consumer<Packet> reply) {
-        begun.untilTick = now + idleTimeoutTicks();
-        SnapshotStore.Snapshot snapshot = begun.reader.snapshot();
+    private void offer(Packet.SnapshotQuery query, Transfer transfer, Consumer<Packet> reply) {
+        renew(transfer);
+        SnapshotStore.Snapshot snapshot = transfer.reader.snapshot();
         reply.accept(
                 new Packet.SnapshotOffer(query.requestId(), snapshot.point(), snapshot.id(), snapshot.fileBytes()));
     }
 
     void read(MemberId from, Packet.SnapshotRead read, Consumer<Packet> reply) {
-        Served reading = served.get(from);
-        if (reading != null && reading.isReadToEnd && read.position() == 0) {
-            served.remove(from);
-            check(reading.reader);
-            reading = null;
+        Transfer transfer = transfers.get(from);
+        if (transfer != null && transfer.isReadToEnd && read.position() == 0) {
+            transfers.remove(from);
+            verify(transfer.reader);
+            transfer = null;
         }
-        if (reading == null || reading.reader.snapshot().id() != read.snapshot()) {
+        if (transfer == null || transfer.reader.snapshot().id() != read.snapshot()) {
             reply.accept(
-                    refused(read.requestId(), "This snapshot is no longer being served; request the current one."));
+                    rejection(read.requestId(), "This snapshot is no longer being served; request the current one."));
             return;
         }
-        if (read.position() > reading.reader.snapshot().fileBytes()) {
-            reply.accept(refused(read.requestId(), "Offset " + read.position() + " is past the end of the snapshot."));
+        if (read.position() > transfer.reader.snapshot().fileBytes()) {
+            reply.accept(
+                    rejection(read.requestId(), "Offset " + read.position() + " is past the end of the snapshot."));
             return;
         }
-        reading.untilTick = now + idleTimeoutTicks();
-        long left = reading.reader.snapshot().fileBytes() - read.position();
-        int bytes = (int) Math.min(left, Math.min(read.maxBytes(), Packet.SnapshotRead.MAX_BYTES));
-        reading.isReadToEnd |= bytes == left;
+        renew(transfer);
+        long remaining = transfer.reader.snapshot().fileBytes() - read.position();
+        int bytes = (int) Math.min(remaining, Math.min(read.maxBytes(), Packet.SnapshotRead.MAX_BYTES));
+        transfer.isReadToEnd |= bytes == remaining;
         PendingRead pending = new PendingRead(read.requestId(), read.position(), bytes, reply);
         if (bytesPerSecond == 0) {
-            serveChunk(reading, pending, bytes);
-        } else if (reading.pending.size() == MAX_PENDING_READS) {
-            reply.accept(refused(read.requestId(), "Too many snapshot chunk requests are pending; retry later."));
+            serveChunk(transfer, pending, bytes);
+        } else if (transfer.pending.size() == MAX_PENDING_READS) {
+            reply.accept(rejection(read.requestId(), "Too many snapshot chunk requests are pending; retry later."));
         } else {
-            reading.pending.add(pending);
-            if (!turns.contains(from)) {
-                turns.add(from);
+            transfer.pending.add(pending);
+            if (!queue.contains(from)) {
+                queue.add(from);
             }
             if (!isThrottled) {
                 serveNext();
@@ -173,25 +173,25 @@ final class SnapshotServer {
      * Verifies a snapshot that a member read completely and then requested again. The member may have found it corrupt,
      * because chunks are served without verification.
      */
-    private void check(SnapshotStore.Reader reader) {
-        if (isChecking) {
-            onReader(() -> close(reader));
+    private void verify(SnapshotStore.Reader reader) {
+        if (isVerifying) {
+            closeLater(reader);
             return;
         }
-        isChecking = true;
+        isVerifying = true;
         verifyNext(reader, ByteBuffer.allocate(64 << 10));
     }
 
     /** Verifies the snapshot in steps, so that other reads can run in between. */
     private void verifyNext(SnapshotStore.Reader reader, ByteBuffer content) {
         onReader(() -> {
-            boolean isOver = true;
+            boolean isDone = true;
             try {
-                isOver = !verifyPart(reader, content) || node.isStopped();
+                isDone = !verifyPart(reader, content) || node.isStopped();
             } finally {
-                if (isOver) {
+                if (isDone) {
                     close(reader);
-                    node.loop().execute(() -> isChecking = false);
+                    node.loop().execute(() -> isVerifying = false);
                 } else {
                     node.loop().execute(() -> verifyNext(reader, content));
                 }
@@ -201,60 +201,52 @@ final class SnapshotServer {
 
     /** Reads and verifies the next part of the snapshot. Returns false at the end. */
     private static boolean verifyPart(SnapshotStore.Reader reader, ByteBuffer content) throws IOException {
-        int more = 0;
-        for (long bytes = 0; more >= 0 && bytes < CHECKED_BYTES; bytes += more) {
-            more = reader.read(content.clear());
+        int read = 0;
+        for (long bytes = 0; read >= 0 && bytes < VERIFY_STEP_BYTES; bytes += read) {
+            read = reader.read(content.clear());
         }
-        return more >= 0;
+        return read >= 0;
     }
 
-    private void serveChunk(Served reading, PendingRead pending, int bytes) {
-        long snapshot = reading.reader.snapshot().id();
+    private void serveChunk(Transfer transfer, PendingRead pending, int bytes) {
+        long snapshot = transfer.reader.snapshot().id();
         onReader(() -> {
-            Packet answer;
             try {
-                ByteBuffer chunk = reading.reader.piece(pending.position, bytes);
-                answer = new Packet.SnapshotPiece(pending.requestId, snapshot, pending.position, chunk);
+                ByteBuffer chunk = transfer.reader.piece(pending.position, bytes);
+                Packet response = new Packet.SnapshotPiece(pending.requestId, snapshot, pending.position, chunk);
+                node.loop().execute(() -> pending.reply.accept(response));
             } catch (IOException e) {
                 corruption.found(e, CorruptionListener.NO_RETRY);
-                answer = refused(pending.requestId, "This member's snapshot is corrupt.");
+                node.loop().execute(() -> {
+                    if (transfers.values().remove(transfer)) { // a replacement snapshot may be available soon
+                        closeLater(transfer.reader);
+                    }
+                    pending.reply.accept(rejection(pending.requestId, "This member's snapshot is corrupt."));
+                });
             }
-            Packet response = answer;
-            node.loop().execute(() -> {
-                if (response instanceof Packet.Refused) {
-                    drop(reading); // a replacement snapshot may be available soon
-                }
-                pending.reply.accept(response);
-            });
         });
-    }
-
-    private void drop(Served corrupt) {
-        if (served.values().remove(corrupt)) {
-            onReader(() -> close(corrupt.reader));
-        }
     }
 
     /** Serves a chunk to the next member in turn, and schedules the following chunk according to the rate limit. */
     private void serveNext() {
         isThrottled = false;
-        while (!turns.isEmpty() && !isThrottled) {
-            MemberId member = turns.remove();
-            Served reading = served.get(member);
-            PendingRead pending = reading == null ? null : reading.pending.poll();
-            if (reading == null || pending == null) {
+        while (!queue.isEmpty() && !isThrottled) {
+            MemberId member = queue.remove();
+            Transfer transfer = transfers.get(member);
+            PendingRead pending = transfer == null ? null : transfer.pending.poll();
+            if (transfer == null || pending == null) {
                 continue; // the member has since requested another snapshot, or its transfer has expired
             }
             int bytes = Math.min(pending.bytes, chunkBytes());
-            serveChunk(reading, pending, bytes);
+            serveChunk(transfer, pending, bytes);
             if (bytes < pending.bytes) {
-                reading.pending.addFirst(new PendingRead(
+                transfer.pending.addFirst(new PendingRead(
                         pending.requestId, pending.position + bytes, pending.bytes - bytes, pending.reply));
             }
-            if (!reading.pending.isEmpty()) {
-                turns.add(member);
+            if (!transfer.pending.isEmpty()) {
+                queue.add(member);
             }
-            reading.untilTick = now + idleTimeoutTicks();
+            renew(transfer);
             isThrottled = true;
             node.loop().schedule(bytes * 1_000_000_000L / bytesPerSecond, this::serveNext);
         }
@@ -268,43 +260,42 @@ final class SnapshotServer {
     }
 
     void tick() {
-        now++;
-        served.values().removeIf(reading -> {
-            boolean isOver = reading.untilTick <= now;
-            if (isOver) {
-                onReader(() -> close(reading.reader));
+        ticks++;
+        transfers.values().removeIf(transfer -> {
+            boolean isExpired = transfer.expiryTick <= ticks;
+            if (isExpired) {
+                closeLater(transfer.reader);
             }
-            return isOver;
+            return isExpired;
         });
     }
 
     /** Closes all transfers. Called when the member has stopped. */
     void close() {
-        served.values().forEach(reading -> onReader(() -> close(reading.reader)));
-        served.clear();
+        transfers.values().forEach(transfer -> closeLater(transfer.reader));
+        transfers.clear();
     }
 
-    private long idleTimeoutTicks() {
-        return (long) IDLE_ELECTION_TIMEOUTS * node.electionTicks();
+    private void renew(Transfer transfer) {
+        transfer.expiryTick = ticks + (long) IDLE_ELECTION_TIMEOUTS * node.electionTicks();
     }
 
-    private static Packet refused(long requestId, String detail) {
+    private static Packet rejection(long requestId, String detail) {
         return new Packet.Refused(requestId, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, detail));
     }
 
-    /** An operation that uses the disk. */
-    private interface DiskTask {
-        void run() throws IOException;
-    }
-
     private void onReader(DiskTask task) {
-        parts.readerLoop().execute(() -> {
+        resources.readerLoop().execute(() -> {
             try {
                 task.run();
             } catch (IOException e) {
                 corruption.found(e, CorruptionListener.NO_RETRY);
             }
         });
+    }
+
+    private void closeLater(SnapshotStore.Reader reader) {
+        resources.readerLoop().execute(() -> close(reader));
     }
 
     private void close(SnapshotStore.Reader reader) {

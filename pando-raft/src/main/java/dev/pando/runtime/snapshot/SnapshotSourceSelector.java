@@ -10,43 +10,39 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotSourceSelector {
     /** The follower that failed to serve a snapshot, and that the leader replaces as the source; null if none. */
-    private @Nullable MemberId passedOver;
+    private @Nullable MemberId failedFollower;
 
     /** The member whose snapshot is partly on this member's disk; null if there is none or it is unknown. */
-    private @Nullable MemberId partOf;
+    private @Nullable MemberId partialSource;
 
     /** Returns the member to fetch from. */
-    MemberId choose(MemberId named, @Nullable MemberId leader) {
-        if (partOf != null) {
-            return partOf;
+    MemberId choose(MemberId suggested, @Nullable MemberId leader) {
+        if (partialSource != null) {
+            return partialSource;
         }
-        return leader != null && named.equals(passedOver) ? leader : named;
+        return leader != null && suggested.equals(failedFollower) ? leader : suggested;
     }
 
     /** Records whether part of the source's snapshot is on disk. */
-    void has(MemberId source, boolean hasPart) {
-        partOf = hasPart ? source : null;
+    void recordPartial(MemberId source, boolean isOnDisk) {
+        partialSource = isOnDisk ? source : null;
     }
 
-    boolean hasPartOf(MemberId source) {
-        return source.equals(partOf);
+    boolean hasPartialFrom(MemberId source) {
+        return source.equals(partialSource);
     }
 
     /** Abandons a source whose snapshot is missing, too old or corrupt, or that has timed out. */
     void abandonSource(MemberId source, @Nullable MemberId leader) {
-        forgetPartOf(source);
-        passedOver = source.equals(leader) ? null : source; // the next member named may have a snapshot by now
+        if (hasPartialFrom(source)) {
+            partialSource = null;
+        }
+        failedFollower = source.equals(leader) ? null : source; // the next member named may have a snapshot by now
     }
 
     /** Clears the selection when no snapshot is needed any more. */
     void reset() {
-        passedOver = null;
-        partOf = null;
-    }
-
-    private void forgetPartOf(MemberId source) {
-        if (source.equals(partOf)) {
-            partOf = null;
-        }
+        failedFollower = null;
+        partialSource = null;
     }
 }
