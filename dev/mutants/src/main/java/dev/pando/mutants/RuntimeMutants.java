@@ -30,10 +30,7 @@ final class RuntimeMutants {
             Mutant.of(
                     "restored-vote-takes-no-term-from-the-poll",
                     "A lost vote is restored in the term of the last log entry, not in the term that the peers report.",
-                    RAFT.edit(
-                            "runtime/repair/StartupRepair",
-                            "repair.restoreVote(poll.term(),",
-                            "repair.restoreVote(0,")),
+                    RAFT.edit("runtime/repair/StartupRepair", "repair.restoreVote(safeTerm,", "repair.restoreVote(0,")),
             Mutant.of(
                     "s16-runtime-reports-before-the-write",
                     "The rules are told that something is durable when it is asked for.",

@@ -6,16 +6,19 @@ import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.storage.LiveRepair;
+import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Fetches a range of entries, as stored, from another member's log. Runs on the node's event loop. */
 final class EntryFetcher implements RepairConnection.Handler {
     private final LiveRepair.Missing missing;
     private final long maxBytes;
-    private final Consumer<Answer> then;
+    private final Consumer<Result> callback;
     private final RepairConnection connection;
     private final List<LogEntry> entries = new ArrayList<>();
     private long bytes;
@@ -23,10 +26,10 @@ final class EntryFetcher implements RepairConnection.Handler {
     /**
      * The result of a fetch.
      *
-     * @param isThere whether the other member responded
+     * @param hasResponded whether the other member responded
      * @param entries all requested entries, or none if the member does not have them all
      */
-    record Answer(boolean isThere, List<LogEntry> entries) {}
+    record Result(boolean hasResponded, List<LogEntry> entries) {}
 
     /** @param maxBytes the fetch returns no entries if they exceed this size */
     EntryFetcher(
@@ -35,56 +38,56 @@ final class EntryFetcher implements RepairConnection.Handler {
             Server server,
             LiveRepair.Missing missing,
             long maxBytes,
-            Consumer<Answer> then) {
+            Consumer<Result> callback) {
         this.missing = missing;
         this.maxBytes = maxBytes;
-        this.then = then;
-        this.connection = new RepairConnection(node, dialer, server, this);
+        this.callback = callback;
+        this.connection = RepairConnection.open(node, dialer, server, this);
     }
 
     @Override
-    public void opened() {
+    public void opened(Verdict.Welcome welcome) {
         requestNext();
     }
 
     private void requestNext() {
         long next = missing.firstIndex() + entries.size();
-        connection.ask(id -> new Packet.ReadStored(id, next, missing.lastIndex()));
+        connection.send(id -> new Packet.ReadStored(id, next, missing.lastIndex()));
     }
 
     @Override
-    public void answered(Packet packet) {
+    public void received(Packet packet) {
         if (packet instanceof Packet.Refused refused && refused.requestId() == connection.requestId()) {
-            end(List.of());
+            finish(List.of());
         } else if (packet instanceof Packet.Stored stored && stored.requestId() == connection.requestId()) {
-            take(stored.entries());
+            onEntries(stored.entries());
         }
     }
 
-    private void take(List<LogEntry> more) {
-        entries.addAll(more);
-        bytes += Entries.bytesOf(more);
-        boolean isAll = missing.firstIndex() + entries.size() > missing.lastIndex();
-        if (more.isEmpty() || bytes > maxBytes) {
-            end(List.of());
-        } else if (isAll) {
-            end(entries);
+    private void onEntries(List<LogEntry> batch) {
+        entries.addAll(batch);
+        bytes += Entries.bytesOf(batch);
+        boolean isComplete = missing.firstIndex() + entries.size() > missing.lastIndex();
+        if (batch.isEmpty() || bytes > maxBytes) {
+            finish(List.of());
+        } else if (isComplete) {
+            finish(entries);
         } else {
             requestNext();
         }
     }
 
-    private void end(List<LogEntry> fetched) {
-        connection.end();
-        then.accept(new Answer(true, fetched));
+    private void finish(List<LogEntry> fetched) {
+        connection.close();
+        callback.accept(new Result(true, fetched));
     }
 
     @Override
-    public void lost() {
-        then.accept(new Answer(false, List.of()));
+    public void lost(@Nullable CloseReason reason) {
+        callback.accept(new Result(false, List.of()));
     }
 
     void close() {
-        connection.end();
+        connection.close();
     }
 }

@@ -1,9 +1,9 @@
 package dev.pando.runtime.repair;
 
+import static dev.pando.runtime.repair.RepairRounds.MAX_ROUNDS;
+
 import dev.pando.MemberEvent;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.CorruptionListener;
@@ -11,6 +11,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.peer.PeerDialer;
+import dev.pando.runtime.snapshot.DiskTask;
 import dev.pando.runtime.snapshot.SnapshotListener;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.storage.CorruptLogException;
@@ -24,8 +25,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +35,6 @@ import org.jspecify.annotations.Nullable;
  * loop; disk I/O runs on the reader loop. See {@code docs/internals/repair.md}.
  */
 final class OnlineSegmentRepair {
-    /**
-     * The number of consecutive rounds in which the other members must lack the entries before the repair gives up. One
-     * round is not enough, because their copies may be corrupt and under repair too.
-     */
-    private static final int MAX_ROUNDS = 5;
-
     /** The maximum number of attempts by the state machines to take a snapshot that covers the missing entries. */
     private static final int MAX_SNAPSHOTS = 5;
 
@@ -56,21 +49,21 @@ final class OnlineSegmentRepair {
     private final PeerDialer dialer;
     private final SnapshotListener listener;
     private final Supplier<@Nullable StateMachineRunner> runner;
-    private final NodeResources parts;
+    private final NodeResources resources;
 
     /** The repairs in progress, by segment file. */
     private final Map<Path, SegmentRepair> repairs = new LinkedHashMap<>();
 
-    private final Deque<SegmentRepair> turns = new ArrayDeque<>();
+    private final Deque<SegmentRepair> queue = new ArrayDeque<>();
 
     /** The repair whose round is running. */
     private @Nullable SegmentRepair current;
 
-    private @Nullable EntryFetcher fetch;
+    private @Nullable EntryFetcher fetcher;
 
     OnlineSegmentRepair(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             PeerDialer dialer,
             SnapshotListener listener,
@@ -80,20 +73,20 @@ final class OnlineSegmentRepair {
         this.dialer = dialer;
         this.listener = listener;
         this.runner = runner;
-        this.parts = parts;
+        this.resources = resources;
     }
 
-    void found(CorruptLogException corruption, Runnable retry) {
+    void onCorruption(CorruptLogException corruption, Runnable retry) {
         SegmentRepair segment = repairs.get(corruption.file());
         if (segment == null) {
             segment = new SegmentRepair(corruption);
             repairs.put(corruption.file(), segment);
-            segment.takeTurn();
+            segment.enqueue();
         }
         if (retry != CorruptionListener.NO_RETRY) {
             segment.await(retry);
         } else if (segment.isSuspended) {
-            segment.takeTurn();
+            segment.enqueue();
         }
     }
 
@@ -102,30 +95,26 @@ final class OnlineSegmentRepair {
         List.copyOf(repairs.values()).forEach(SegmentRepair::retryNow);
     }
 
-    private void nextTurn() {
-        current = turns.poll();
+    private void runNext() {
+        current = queue.poll();
         if (current != null) {
             current.begin();
         }
     }
 
     void close() {
-        if (fetch != null) {
-            fetch.close();
+        if (fetcher != null) {
+            fetcher.close();
         }
         repairs.clear();
-        turns.clear();
-    }
-
-    /** An operation that uses the disk. */
-    private interface DiskTask {
-        void run() throws IOException;
+        queue.clear();
     }
 
     /** The repair of one segment. */
     private final class SegmentRepair {
         private final CorruptLogException corruption;
-        private final List<Runnable> waiting = new ArrayList<>();
+        private final RepairRounds rounds = new RepairRounds(node);
+        private final List<Runnable> readers = new ArrayList<>();
 
         /** Whether no reader was waiting when the last round ended. */
         private boolean hadNoReaders = true;
@@ -133,31 +122,19 @@ final class OnlineSegmentRepair {
         private boolean isReported;
 
         /** The number of consecutive unsuccessful rounds. */
-        private int rounds;
+        private int failedRounds;
 
         /** The number of most recent consecutive rounds in which all other members, or a quorum, responded. */
         private int conclusiveRounds;
 
         /** The number of snapshots requested from the state machines. */
-        private int snapshots;
-
-        /** The back-off before the next round, in election timeouts. */
-        private int backoff = 1;
-
-        /** The timer for the next round; null if that round is running or queued. */
-        private EventLoop.@Nullable Timer next;
+        private int snapshotAttempts;
 
         /**
          * Whether the repair is suspended because no member can supply the entries and no reader needs them. It resumes
          * when the corruption is encountered again.
          */
         private boolean isSuspended;
-
-        /** The members not yet asked in this round. */
-        private List<Server> others = List.of();
-
-        /** The members that responded in this round. */
-        private final Set<MemberId> answered = new TreeSet<>();
 
         SegmentRepair(CorruptLogException corruption) {
             this.corruption = corruption;
@@ -168,35 +145,35 @@ final class OnlineSegmentRepair {
                 hadNoReaders = false;
                 retryNow();
             }
-            waiting.add(retry);
+            readers.add(retry);
         }
 
         /** Starts the next round without waiting for the back-off. */
         void retryNow() {
-            if (next != null) {
-                next.cancel();
-            }
-            if (next != null || isSuspended) {
-                takeTurn();
+            if (rounds.isRetryScheduled() || isSuspended) {
+                enqueue();
             }
         }
 
-        void takeTurn() {
-            next = null;
+        void enqueue() {
+            rounds.cancelRetry();
             isSuspended = false;
-            turns.add(this);
+            queue.add(this);
             if (current == null) {
-                nextTurn();
+                runNext();
             }
         }
 
-        private void endTurn() {
+        private void retryLater() {
             // Retry quickly at first, and once the other members respond again: the outcome will be known soon.
-            boolean isSoonKnown = rounds < MAX_ROUNDS || (conclusiveRounds > 0 && conclusiveRounds < MAX_ROUNDS);
-            hadNoReaders = waiting.isEmpty();
-            backoff = isSoonKnown ? 1 : Math.min(hadNoReaders ? MAX_BACKOFF : MAX_BACKOFF_WITH_READER, 2 * backoff);
-            next = node.loop().schedule(backoff * node.electionTimeoutNanos(), this::takeTurn);
-            nextTurn();
+            boolean isOutcomeNear =
+                    failedRounds < MAX_ROUNDS || (conclusiveRounds > 0 && conclusiveRounds < MAX_ROUNDS);
+            hadNoReaders = readers.isEmpty();
+            if (isOutcomeNear) {
+                rounds.resetBackoff();
+            }
+            rounds.scheduleRetry(hadNoReaders ? MAX_BACKOFF : MAX_BACKOFF_WITH_READER, this::enqueue);
+            runNext();
             retryReaders();
         }
 
@@ -205,17 +182,17 @@ final class OnlineSegmentRepair {
          * not report the corruption again no longer counts as waiting.
          */
         private void retryReaders() {
-            List<Runnable> all = List.copyOf(waiting);
-            waiting.clear();
+            List<Runnable> all = List.copyOf(readers);
+            readers.clear();
             all.forEach(Runnable::run);
         }
 
         void begin() {
-            on(parts.readerLoop(), () -> examine(parts.store().repair(corruption)));
+            onDisk(resources.readerLoop(), () -> examine(resources.store().repair(corruption)));
         }
 
         /** Runs a disk task, unless the member has stopped: another process may own its data directory by then. */
-        private void on(EventLoop loop, DiskTask task) {
+        private void onDisk(EventLoop loop, DiskTask task) {
             if (node.isStopped()) {
                 return;
             }
@@ -259,7 +236,7 @@ final class OnlineSegmentRepair {
                 monitor.mended("Repaired log segment " + corruption.file() + ".");
             }
             repairs.remove(corruption.file());
-            nextTurn();
+            runNext();
             retryReaders();
         }
 
@@ -276,48 +253,40 @@ final class OnlineSegmentRepair {
         private void beginRound(LiveRepair repair, LiveRepair.Missing missing) {
             report("Entries " + missing.firstIndex() + " to " + missing.lastIndex()
                     + " of the log are corrupt and are being fetched from other members");
-            answered.clear();
-            others = others();
-            askNext(repair, missing);
+            rounds.startRound();
+            tryNextPeer(repair, missing);
         }
 
-        private List<Server> others() {
-            return node.core().acquaintances().stream()
-                    .filter(server -> !server.id().equals(node.self()))
-                    .toList();
-        }
-
-        private void askNext(LiveRepair repair, LiveRepair.Missing missing) {
-            if (others.isEmpty()) {
+        private void tryNextPeer(LiveRepair repair, LiveRepair.Missing missing) {
+            Server server = rounds.nextPeer();
+            if (server == null) {
                 endRound(missing);
                 return;
             }
-            Server server = others.get(0);
-            others = others.subList(1, others.size());
-            long maxBytes = StartupRepair.maxBufferedBytes(parts.environment());
-            fetch = new EntryFetcher(node, dialer, server, missing, maxBytes, answer -> {
-                fetch = null;
-                if (answer.isThere()) {
-                    answered.add(server.id());
+            long maxBytes = StartupRepair.maxBufferedBytes(resources.environment());
+            fetcher = new EntryFetcher(node, dialer, server, missing, maxBytes, result -> {
+                fetcher = null;
+                if (result.hasResponded()) {
+                    rounds.recordResponse(server);
                 }
-                if (answer.entries().isEmpty()) {
-                    askNext(repair, missing);
+                if (result.entries().isEmpty()) {
+                    tryNextPeer(repair, missing);
                 } else {
-                    put(repair, missing, answer.entries());
+                    put(repair, missing, result.entries());
                 }
             });
         }
 
         private void put(LiveRepair repair, LiveRepair.Missing missing, List<LogEntry> entries) {
-            on(parts.readerLoop(), () -> {
+            onDisk(resources.readerLoop(), () -> {
                 if (repair.put(entries)) {
                     onNode(() -> {
-                        rounds = 0;
+                        failedRounds = 0;
                         conclusiveRounds = 0;
                     });
                     examine(repair);
                 } else {
-                    onNode(() -> askNext(repair, missing));
+                    onNode(() -> tryNextPeer(repair, missing));
                 }
             });
         }
@@ -327,16 +296,12 @@ final class OnlineSegmentRepair {
          * members, because other members may depend on this one too.
          */
         private void endRound(LiveRepair.Missing missing) {
-            rounds++;
-            // An unreachable member may have the entries. But a quorum holds every committed entry, or a snapshot that
-            // covers it.
-            boolean isConclusive = Quorum.isQuorum(node.configuration(), answered::contains)
-                    || others().stream().allMatch(server -> answered.contains(server.id()));
-            conclusiveRounds = isConclusive ? conclusiveRounds + 1 : 0;
-            if (rounds >= MAX_ROUNDS && isCovered(missing)) {
-                beginAfterSnapshot(missing);
-            } else if (rounds < MAX_ROUNDS || isSnapshotToCome(missing) || conclusiveRounds < MAX_ROUNDS) {
-                endTurn();
+            failedRounds++;
+            conclusiveRounds = rounds.isConclusive() ? conclusiveRounds + 1 : 0;
+            if (failedRounds >= MAX_ROUNDS && isCovered(missing)) {
+                compactToSnapshot(missing);
+            } else if (failedRounds < MAX_ROUNDS || ensureCoveringSnapshot(missing) || conclusiveRounds < MAX_ROUNDS) {
+                retryLater();
             } else {
                 giveUp(corruption);
             }
@@ -346,29 +311,29 @@ final class OnlineSegmentRepair {
          * Gives up on the repair for now. If a reader needs the entries, the member stops, because startup repair has
          * more options. Otherwise the member keeps running, and compaction may delete the segment.
          */
-        private void giveUp(CorruptLogException why) {
-            if (!waiting.isEmpty()) {
-                node.storageFailed(why);
+        private void giveUp(CorruptLogException cause) {
+            if (!readers.isEmpty()) {
+                node.storageFailed(cause);
                 return;
             }
             report("Found corruption in the log that cannot be repaired now; no reader currently needs the entries");
             isSuspended = true;
-            snapshots = 0;
-            nextTurn();
+            snapshotAttempts = 0;
+            runNext();
         }
 
         private boolean isCovered(LiveRepair.Missing missing) {
-            SnapshotStore.Snapshot snapshot = parts.store().snapshots().current();
+            SnapshotStore.Snapshot snapshot = resources.store().snapshots().current();
             return snapshot != null
                     && missing.lastIndex() <= snapshot.point().index()
-                    && !parts.store().snapshots().isDamaged();
+                    && !resources.store().snapshots().isDamaged();
         }
 
         /**
          * Returns whether the state machines will take a snapshot that covers the entries, and requests it if needed.
          * Taking it may be slow.
          */
-        private boolean isSnapshotToCome(LiveRepair.Missing missing) {
+        private boolean ensureCoveringSnapshot(LiveRepair.Missing missing) {
             StateMachineRunner machines = runner.get();
             if (machines == null) {
                 return false;
@@ -376,14 +341,14 @@ final class OnlineSegmentRepair {
             if (machines.isTakingSnapshot()) {
                 return true;
             }
-            snapshots++;
-            return snapshots <= MAX_SNAPSHOTS && machines.takeSnapshot(missing.lastIndex());
+            snapshotAttempts++;
+            return snapshotAttempts <= MAX_SNAPSHOTS && machines.takeSnapshot(missing.lastIndex());
         }
 
         /** Compacts the log up to the snapshot, which makes the unrecoverable entries unnecessary. */
-        private void beginAfterSnapshot(LiveRepair.Missing missing) {
-            on(parts.writerLoop(), () -> {
-                long base = parts.store().beginAfterSnapshot();
+        private void compactToSnapshot(LiveRepair.Missing missing) {
+            onDisk(resources.writerLoop(), () -> {
+                long base = resources.store().beginAfterSnapshot();
                 onNode(() -> {
                     listener.compacted(base);
                     if (base < missing.lastIndex() && isCovered(missing)) {

@@ -1,31 +1,32 @@
 package dev.pando.runtime.repair;
 
+import static dev.pando.runtime.repair.RepairRounds.MAX_ROUNDS;
+
 import dev.pando.MemberEvent;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.RaftCore;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.peer.PeerDialer;
+import dev.pando.runtime.snapshot.DiskTask;
+import dev.pando.runtime.snapshot.SnapshotReceiver;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageFullException;
+import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Verdict;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  * the node's event loop; snapshots are written on the snapshot loop.
  */
 final class OnlineSnapshotRepair {
-    /** The number of consecutive rounds in which no other member has a usable snapshot before waiting readers fail. */
-    private static final int MAX_ROUNDS = 5;
-
     /** The maximum back-off between two rounds, in election timeouts. */
     private static final int MAX_BACKOFF = 4;
 
@@ -48,36 +46,26 @@ final class OnlineSnapshotRepair {
     private final NodeMonitor monitor;
     private final PeerDialer dialer;
     private final Supplier<@Nullable StateMachineRunner> runner;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final SnapshotStore store;
-    private final List<Runnable> waiting = new ArrayList<>();
+    private final RepairRounds rounds;
+    private final List<Runnable> readers = new ArrayList<>();
 
     private boolean isApplicationWaiting;
 
     /** The corruption being repaired; null if there is none. */
-    private @Nullable CorruptLogException found;
-
-    private int backoff;
-
-    /** The timer for the next round; null while a member is being asked. */
-    private EventLoop.@Nullable Timer next;
+    private @Nullable CorruptLogException activeCorruption;
 
     /** The number of consecutive rounds in which all other members, or a quorum, had no usable snapshot. */
-    private int rounds;
-
-    /** The members that responded in this round. */
-    private final Set<MemberId> answered = new TreeSet<>();
+    private int conclusiveRounds;
 
     /** Whether some member has a snapshot that could not be copied in this round, or that will become usable. */
     private boolean mayGetSnapshot;
 
-    /** The members not yet asked in this round. */
-    private List<Server> others = List.of();
-
     private @Nullable Copy copy;
 
     /** Whether another member has requested the snapshot. */
-    private boolean isWanted;
+    private boolean isRequestedByPeer;
 
     /** The number of rounds after which the snapshot is verified again. It doubles each time. */
     private int roundsUntilRecheck;
@@ -87,7 +75,7 @@ final class OnlineSnapshotRepair {
 
     OnlineSnapshotRepair(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             PeerDialer dialer,
             Supplier<@Nullable StateMachineRunner> runner) {
@@ -95,12 +83,13 @@ final class OnlineSnapshotRepair {
         this.monitor = monitor;
         this.dialer = dialer;
         this.runner = runner;
-        this.parts = parts;
-        this.store = parts.store().snapshots();
+        this.resources = resources;
+        this.store = resources.store().snapshots();
+        this.rounds = new RepairRounds(node);
         this.nextTransferNanos = node.loop().nanoTime();
     }
 
-    void found(CorruptLogException corruption, Runnable retry) {
+    void onCorruption(CorruptLogException corruption, Runnable retry) {
         if (!store.isDamaged()) {
             retry.run(); // the snapshot has already been replaced
             return;
@@ -108,12 +97,12 @@ final class OnlineSnapshotRepair {
         if (retry == CorruptionListener.APPLICATION_RETRIES) {
             isApplicationWaiting = true;
         } else if (retry != CorruptionListener.NO_RETRY) {
-            waiting.add(retry);
+            readers.add(retry);
         }
-        if (found == null) {
-            found = corruption;
-            backoff = 1;
-            rounds = 0;
+        if (activeCorruption == null) {
+            activeCorruption = corruption;
+            rounds.resetBackoff();
+            conclusiveRounds = 0;
             roundsUntilRecheck = MAX_ROUNDS;
             monitor.note(
                     MemberEvent.Kind.DAMAGED,
@@ -129,8 +118,8 @@ final class OnlineSnapshotRepair {
      * copied snapshot must reach, does not change.
      */
     private void beginAfterWriter(CorruptLogException corruption) {
-        parts.writerLoop().execute(() -> node.loop().execute(() -> {
-            if (corruption.equals(found)) {
+        resources.writerLoop().execute(() -> node.loop().execute(() -> {
+            if (corruption.equals(activeCorruption)) {
                 proceed();
             }
         }));
@@ -140,8 +129,8 @@ final class OnlineSnapshotRepair {
      * Transfers leadership, because another member needs the snapshot and this member cannot serve it. Another leader
      * can use its own log or snapshot.
      */
-    void isWanted() {
-        isWanted = true;
+    void onRequestedByPeer() {
+        isRequestedByPeer = true;
         long now = node.loop().nanoTime();
         if (node.leads() && now - nextTransferNanos >= 0) {
             nextTransferNanos = now + TRANSFER_INTERVAL * node.electionTimeoutNanos();
@@ -156,7 +145,7 @@ final class OnlineSnapshotRepair {
 
     /** Finishes the repair if the new current snapshot is intact. */
     void onNewSnapshot() {
-        if (found == null || store.isDamaged()) {
+        if (activeCorruption == null || store.isDamaged()) {
             return;
         }
         if (copy != null) {
@@ -167,57 +156,45 @@ final class OnlineSnapshotRepair {
     }
 
     private void proceed() {
-        if (node.isStopped() || found == null) {
+        if (node.isStopped() || activeCorruption == null) {
             return;
         }
-        if (next != null) {
-            next.cancel();
-            next = null;
-        }
+        rounds.cancelRetry();
         if (!store.isDamaged()) {
-            found = null;
+            activeCorruption = null;
             isApplicationWaiting = false;
             monitor.mended("Replaced the corrupt snapshot.");
-            List<Runnable> all = List.copyOf(waiting);
-            waiting.clear();
+            List<Runnable> all = List.copyOf(readers);
+            readers.clear();
             all.forEach(Runnable::run);
             return;
         }
         StateMachineRunner machines = runner.get();
         long covered = Objects.requireNonNull(store.current()).point().index();
         if (machines != null && machines.takeSnapshot(covered)) {
-            proceedLater();
+            retryLater();
             return;
         }
-        answered.clear();
         mayGetSnapshot = false;
-        others = others();
-        askNext();
+        rounds.startRound();
+        tryNextPeer();
     }
 
-    private List<Server> others() {
-        return node.core().acquaintances().stream()
-                .filter(server -> !server.id().equals(node.self()))
-                .toList();
+    private void retryLater() {
+        rounds.scheduleRetry(MAX_BACKOFF, this::proceed);
     }
 
-    private void proceedLater() {
-        next = node.loop().schedule(backoff * node.electionTimeoutNanos(), this::proceed);
-        backoff = Math.min(MAX_BACKOFF, 2 * backoff);
-    }
-
-    private void askNext() {
+    private void tryNextPeer() {
         copy = null;
-        if (node.isStopped() || found == null) {
+        if (node.isStopped() || activeCorruption == null) {
             return;
         }
-        if (others.isEmpty()) {
+        Server server = rounds.nextPeer();
+        if (server == null) {
             endRound();
-            return;
+        } else {
+            copy = new Copy(server);
         }
-        Server server = others.get(0);
-        others = others.subList(1, others.size());
-        copy = new Copy(server);
     }
 
     private void endRound() {
@@ -226,22 +203,23 @@ final class OnlineSnapshotRepair {
             return;
         }
         Configuration configuration = node.configuration();
-        boolean areAllThere = others().stream().allMatch(server -> answered.contains(server.id()));
         // An unreachable member may have a snapshot, and stopping this member might cost the cluster its quorum.
-        boolean isUnsuccessful = !mayGetSnapshot && (areAllThere || Quorum.isQuorum(configuration, answered::contains));
-        backoff = isUnsuccessful && rounds == 0 ? 1 : backoff; // it may have grown while no member was reachable
-        rounds = isUnsuccessful ? rounds + 1 : 0;
-        CorruptLogException corruption = found;
-        boolean mayOthersHelp = others().stream().anyMatch(server -> configuration.isVoter(server.id()));
-        boolean isNeeded = !waiting.isEmpty() || (isApplicationWaiting && mayOthersHelp);
-        if (rounds >= MAX_ROUNDS && isNeeded && corruption != null) {
-            parts.snapshotLoop().execute(() -> giveUp(corruption, mayOthersHelp));
-        } else if (rounds >= roundsUntilRecheck && isWanted) {
-            isWanted = false; // set again by the next request
+        boolean isConclusive = !mayGetSnapshot && rounds.isConclusive();
+        conclusiveRounds = isConclusive ? conclusiveRounds + 1 : 0;
+        if (conclusiveRounds == 1) {
+            rounds.resetBackoff(); // it may have grown while no member was reachable
+        }
+        CorruptLogException corruption = activeCorruption;
+        boolean mayOthersHelp = rounds.peers().stream().anyMatch(server -> configuration.isVoter(server.id()));
+        boolean isNeeded = !readers.isEmpty() || (isApplicationWaiting && mayOthersHelp);
+        if (conclusiveRounds >= MAX_ROUNDS && isNeeded && corruption != null) {
+            resources.snapshotLoop().execute(() -> giveUp(corruption, mayOthersHelp));
+        } else if (conclusiveRounds >= roundsUntilRecheck && isRequestedByPeer) {
+            isRequestedByPeer = false; // set again by the next request
             roundsUntilRecheck *= 2;
-            parts.snapshotLoop().execute(this::recheck);
+            resources.snapshotLoop().execute(this::recheck);
         } else {
-            proceedLater();
+            retryLater();
         }
     }
 
@@ -255,7 +233,7 @@ final class OnlineSnapshotRepair {
         } catch (IOException e) {
             node.log().info("Could not re-read the corrupt snapshot: {}", e.toString());
         }
-        node.loop().execute(this::proceedLater);
+        node.loop().execute(this::retryLater);
     }
 
     /**
@@ -284,50 +262,42 @@ final class OnlineSnapshotRepair {
         if (copy != null) {
             copy.end();
         }
-        waiting.clear();
+        readers.clear();
     }
 
     /** A transfer of another member's snapshot. */
     private final class Copy implements RepairConnection.Handler {
         private final Server server;
         private final RepairConnection connection;
-        private Packet.@Nullable SnapshotOffer offer;
-        private SnapshotStore.@Nullable Transfer transfer;
 
-        /** The offset of the next chunk. */
-        private long position;
-
-        /** The end of the requested range, which may arrive in several chunks. */
-        private long requestedTo;
+        /** Null until the member offers a usable snapshot. */
+        private @Nullable SnapshotReceiver receiver;
 
         Copy(Server server) {
             this.server = server;
-            this.connection = new RepairConnection(node, dialer, server, this);
+            this.connection = RepairConnection.open(node, dialer, server, this);
         }
 
         @Override
-        public void opened() {
-            connection.ask(
-                    id -> new Packet.SnapshotQuery(id, Math.max(1, parts.store().baseIndex())));
+        public void opened(Verdict.Welcome welcome) {
+            connection.send(id ->
+                    new Packet.SnapshotQuery(id, Math.max(1, resources.store().baseIndex())));
         }
 
         @Override
-        public void answered(Packet packet) {
-            answered.add(server.id());
-            if (packet instanceof Packet.SnapshotOffer offered && offer == null && isUsable(offered.point())) {
-                offer = offered;
-                onDisk(() -> transfer = store.replace(
-                        new SnapshotStore.Snapshot(offered.point(), offered.snapshot(), offered.fileBytes())));
-            } else if (packet instanceof Packet.SnapshotPiece chunk
-                    && offer != null
-                    && chunk.position() == position
-                    && chunk.bytes().hasRemaining()) {
-                position += chunk.bytes().remaining();
-                onDisk(() -> opened(transfer).append(chunk.bytes().duplicate()));
+        public void received(Packet packet) {
+            rounds.recordResponse(server);
+            SnapshotReceiver download = receiver;
+            if (packet instanceof Packet.SnapshotOffer offer && download == null && isUsable(offer.point())) {
+                SnapshotReceiver created = new SnapshotReceiver(offer, SnapshotReceiver.ONE_REQUEST);
+                receiver = created;
+                writeThenContinue(created, () -> created.open(store::replace)); // a replacement never resumes
+            } else if (packet instanceof Packet.SnapshotPiece chunk && download != null && download.accept(chunk)) {
+                writeThenContinue(download, () -> download.write(chunk));
             } else {
-                mayGetSnapshot |= offer != null
-                        || (packet instanceof Packet.SnapshotOffer offered
-                                && (isInLog(offered.point()) || isAhead(offered.point())));
+                mayGetSnapshot |= download != null
+                        || (packet instanceof Packet.SnapshotOffer offer
+                                && (isInLog(offer.point()) || isAhead(offer.point())));
                 fail();
             }
         }
@@ -356,88 +326,80 @@ final class OnlineSnapshotRepair {
                     && core.termAt(point.index()) == point.term();
         }
 
-        private static SnapshotStore.Transfer opened(SnapshotStore.@Nullable Transfer transfer) {
-            return Objects.requireNonNull(transfer, "No snapshot has been offered yet.");
-        }
-
-        /** An operation that uses the disk. The next chunk is requested when it completes. */
-        private interface DiskTask {
-            void run() throws IOException;
-        }
-
-        private void onDisk(DiskTask task) {
+        private void writeThenContinue(SnapshotReceiver download, DiskTask write) {
             connection.cancelTimeout(); // local disk time does not count against the other member
-            parts.snapshotLoop().execute(() -> {
-                try {
-                    task.run();
-                    node.loop().execute(this::requestNext);
-                } catch (CorruptLogException | StorageFullException e) {
-                    copyFailed(e);
-                    node.loop().execute(this::fail);
-                } catch (IOException e) {
-                    node.loop().execute(() -> node.storageFailed(e));
-                }
+            onDisk(this::fail, () -> {
+                write.run();
+                node.loop().execute(() -> requestNext(download));
             });
         }
 
-        private void requestNext() {
-            Packet.SnapshotOffer offered = offer;
-            if (copy != this || offered == null) {
+        private void requestNext(SnapshotReceiver download) {
+            if (copy != this) {
                 return;
             }
-            if (position == offered.fileBytes()) {
-                complete();
-            } else if (position < requestedTo) {
-                connection.startTimeout();
+            if (download.hasAllChunks()) {
+                complete(download);
             } else {
-                requestedTo = Math.min(offered.fileBytes(), position + Packet.SnapshotRead.MAX_BYTES);
-                connection.ask(
-                        id -> new Packet.SnapshotRead(id, offered.snapshot(), position, Packet.SnapshotRead.MAX_BYTES));
+                connection.restartTimeout();
+                download.requestChunks(connection::send);
             }
         }
 
-        private void complete() {
-            connection.end();
+        private void complete(SnapshotReceiver download) {
+            connection.close();
             copy = null;
-            SnapshotStore.Transfer whole = transfer;
-            parts.snapshotLoop().execute(() -> {
-                try (SnapshotStore.Transfer closing = opened(whole)) {
-                    closing.complete();
-                    node.loop().execute(OnlineSnapshotRepair.this::proceed);
-                } catch (CorruptLogException | StorageFullException e) {
-                    copyFailed(e);
-                    node.loop().execute(OnlineSnapshotRepair.this::askNext);
-                } catch (IOException e) {
-                    node.loop().execute(() -> node.storageFailed(e));
+            Runnable onFailure = OnlineSnapshotRepair.this::tryNextPeer;
+            onDisk(onFailure, () -> {
+                try (download) {
+                    boolean isComplete = download.complete() != null;
+                    node.loop().execute(isComplete ? OnlineSnapshotRepair.this::proceed : onFailure);
                 }
             });
         }
 
-        /** Records a failure that may be transient: disk space may be freed, or the next copy may arrive intact. */
-        private void copyFailed(IOException why) {
-            node.log().warn("Could not replace the corrupt snapshot: {}", why.getMessage());
-            node.loop().execute(() -> mayGetSnapshot = true);
+        /**
+         * Runs a task on the snapshot loop.
+         *
+         * @param onFailure runs on the node's event loop after a failure that may be transient: disk space may be
+         *     freed, or the next copy may arrive intact
+         */
+        private void onDisk(Runnable onFailure, DiskTask task) {
+            resources.snapshotLoop().execute(() -> {
+                try {
+                    task.run();
+                } catch (CorruptLogException | StorageFullException e) {
+                    node.log().warn("Could not replace the corrupt snapshot: {}", e.getMessage());
+                    node.loop().execute(() -> {
+                        mayGetSnapshot = true;
+                        onFailure.run();
+                    });
+                } catch (IOException e) {
+                    node.loop().execute(() -> node.storageFailed(e));
+                }
+            });
         }
 
         private void fail() {
             if (copy == this) {
                 end();
-                askNext();
+                tryNextPeer();
             }
         }
 
         @Override
-        public void lost() {
-            mayGetSnapshot |= offer != null; // the transfer was interrupted
+        public void lost(@Nullable CloseReason reason) {
+            mayGetSnapshot |= receiver != null; // the transfer was interrupted
             fail();
         }
 
         void end() {
-            connection.end();
-            parts.snapshotLoop().execute(() -> {
-                if (transfer != null) {
+            connection.close();
+            SnapshotReceiver download = receiver;
+            resources.snapshotLoop().execute(() -> {
+                if (download != null) {
                     try {
-                        transfer.close();
+                        download.close();
                     } catch (IOException e) {
                         node.log().info("Could not discard a partly received snapshot: {}", e.toString());
                     }

@@ -3,51 +3,85 @@ package dev.pando.runtime.repair;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A dedicated connection for requesting repair data from another member, one request at a time. It uses the same
- * protocol as {@link StartupRepair}, so the other member needs no separate support for online repair. Runs on the
- * node's event loop.
+ * A dedicated connection for requesting repair data from another member, one request at a time. Startup repair and
+ * online repair both use it, so the other member cannot tell them apart. Runs on the given event loop.
  */
 final class RepairConnection implements ConnectionHandler {
-    private final NodeContext node;
+    private final EventLoop loop;
+    private final long timeoutNanos;
     private final Handler handler;
     private final Connection connection;
     private long requestId;
-    private boolean isOver;
+    private boolean isClosed;
     private EventLoop.@Nullable Timer timeout;
 
-    /** Receives the connection's events. */
+    /** Receives the connection's events, until {@link RepairConnection#close} is called. */
     interface Handler {
         /** The connection is open, and requests may be sent. */
-        void opened();
+        void opened(Verdict.Welcome welcome);
 
         /** A packet has arrived. It may be a late response to an earlier request. */
-        void answered(Packet packet);
+        void received(Packet packet);
 
-        /** The connection has closed or timed out. Not called after {@link RepairConnection#end}. */
-        void lost();
+        /**
+         * The connection has ended.
+         *
+         * @param reason null if the other member did not respond in time
+         */
+        void lost(@Nullable CloseReason reason);
     }
 
-    RepairConnection(NodeContext node, PeerDialer dialer, Server server, Handler handler) {
-        this.node = node;
+    /** Opens connections for a member that is not running yet. */
+    interface Factory {
+        RepairConnection open(String address, Handler handler);
+    }
+
+    /**
+     * Starts to connect.
+     *
+     * @param timeoutNanos the timeout for the handshake and for each response
+     * @param connector opens a connection whose events arrive on {@code loop}
+     */
+    RepairConnection(
+            EventLoop loop, long timeoutNanos, Function<ConnectionHandler, Connection> connector, Handler handler) {
+        this.loop = loop;
+        this.timeoutNanos = timeoutNanos;
         this.handler = handler;
-        this.connection = dialer.connect(server.address(), dialer.hello(null, server.id()), this);
-        startTimeout();
+        this.connection = connector.apply(this);
+        restartTimeout();
     }
 
-    /** @param request builds the request from its id */
-    void ask(LongFunction<Packet> request) {
-        startTimeout();
-        requestId++;
-        connection.send(node.group(), request.apply(requestId));
+    /** Connects a running member to a server, with a timeout of one election timeout. */
+    static RepairConnection open(NodeContext node, PeerDialer dialer, Server server, Handler handler) {
+        return new RepairConnection(
+                node.loop(),
+                node.electionTimeoutNanos(),
+                events -> dialer.connect(server.address(), dialer.hello(null, server.id()), events),
+                handler);
+    }
+
+    /**
+     * Sends a request and restarts the timeout, unless the connection is closed.
+     *
+     * @param request builds the request from its id
+     */
+    void send(LongFunction<Packet> request) {
+        if (!isClosed) {
+            restartTimeout();
+            requestId++;
+            connection.send(NodeResources.GROUP, request.apply(requestId));
+        }
     }
 
     /** Returns the id of the last request. */
@@ -55,10 +89,9 @@ final class RepairConnection implements ConnectionHandler {
         return requestId;
     }
 
-    /** Restarts the response timeout, which lasts one election timeout. */
-    void startTimeout() {
+    void restartTimeout() {
         cancelTimeout();
-        timeout = node.loop().schedule(node.electionTimeoutNanos(), this::lose);
+        timeout = loop.schedule(timeoutNanos, () -> fail(null));
     }
 
     void cancelTimeout() {
@@ -67,35 +100,35 @@ final class RepairConnection implements ConnectionHandler {
         }
     }
 
-    private void lose() {
-        if (!isOver) {
-            end();
-            handler.lost();
+    private void fail(@Nullable CloseReason reason) {
+        if (!isClosed) {
+            close();
+            handler.lost(reason);
         }
     }
 
-    void end() {
-        isOver = true;
+    void close() {
+        isClosed = true;
         cancelTimeout();
         connection.close();
     }
 
     @Override
     public void opened(Connection opened, Verdict.Welcome welcome) {
-        if (!isOver) {
-            handler.opened();
+        if (!isClosed) {
+            handler.opened(welcome);
         }
     }
 
     @Override
     public void received(Connection from, long group, Packet packet) {
-        if (!isOver) {
-            handler.answered(packet);
+        if (!isClosed) {
+            handler.received(packet);
         }
     }
 
     @Override
     public void closed(Connection old, CloseReason reason) {
-        lose();
+        fail(reason);
     }
 }

@@ -18,23 +18,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepairCoordinator implements CorruptionListener {
     private final NodeContext node;
-    private final NodeResources parts;
+    private final NodeResources resources;
     private final Scrubber scrubber;
     private final OnlineSegmentRepair segments;
     private final OnlineSnapshotRepair snapshots;
 
     public RepairCoordinator(
             NodeContext node,
-            NodeResources parts,
+            NodeResources resources,
             NodeMonitor monitor,
             PeerDialer dialer,
             SnapshotListener listener,
             Supplier<@Nullable StateMachineRunner> runner) {
         this.node = node;
-        this.parts = parts;
-        this.scrubber = new Scrubber(node, parts, monitor, this);
-        this.segments = new OnlineSegmentRepair(node, parts, monitor, dialer, listener, runner);
-        this.snapshots = new OnlineSnapshotRepair(node, parts, monitor, dialer, runner);
+        this.resources = resources;
+        this.scrubber = new Scrubber(node, resources, monitor, this);
+        this.segments = new OnlineSegmentRepair(node, resources, monitor, dialer, listener, runner);
+        this.snapshots = new OnlineSnapshotRepair(node, resources, monitor, dialer, runner);
     }
 
     /** Starts background scrubbing. Called when the member starts. */
@@ -49,11 +49,11 @@ public final class RepairCoordinator implements CorruptionListener {
                 return;
             }
             if (!(failure instanceof CorruptLogException corruption)) {
-                couldNotRead(failure, retry);
-            } else if (parts.store().snapshots().isIn(corruption)) {
-                snapshots.found(corruption, retry);
+                onReadError(failure, retry);
+            } else if (resources.store().snapshots().isIn(corruption)) {
+                snapshots.onCorruption(corruption, retry);
             } else {
-                segments.found(corruption, retry);
+                segments.onCorruption(corruption, retry);
             }
         });
     }
@@ -62,7 +62,7 @@ public final class RepairCoordinator implements CorruptionListener {
      * Handles a read error that is not corruption, such as too many open files. Stops the member if a reader is
      * waiting; otherwise only logs the error, since a later read may succeed.
      */
-    private void couldNotRead(IOException failure, Runnable retry) {
+    private void onReadError(IOException failure, Runnable retry) {
         if (retry == NO_RETRY) {
             node.log().warn("Could not read stored data; it will be read again later: {}", failure.toString());
         } else {
@@ -72,7 +72,7 @@ public final class RepairCoordinator implements CorruptionListener {
 
     @Override
     public void isSnapshotWanted() {
-        snapshots.isWanted();
+        snapshots.onRequestedByPeer();
     }
 
     @Override

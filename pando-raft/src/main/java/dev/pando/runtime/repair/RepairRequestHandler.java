@@ -19,22 +19,22 @@ import java.util.List;
 public final class RepairRequestHandler {
     private final NodeContext node;
     private final CorruptionListener corruption;
-    private final NodeResources parts;
+    private final NodeResources resources;
 
-    public RepairRequestHandler(NodeContext node, NodeResources parts, CorruptionListener corruption) {
+    public RepairRequestHandler(NodeContext node, NodeResources resources, CorruptionListener corruption) {
         this.node = node;
         this.corruption = corruption;
-        this.parts = parts;
+        this.resources = resources;
     }
 
     public void read(Connection connection, Packet.ReadStored read) {
         RaftCore core = node.core();
         if (read.fromIndex() <= core.baseIndex() || read.fromIndex() > core.lastIndex()) {
-            answer(connection, read, List.of()); // compacted or never stored: the last index shows which
+            respond(connection, read, List.of()); // compacted or never stored: the last index shows which
         } else {
-            parts.readerLoop().execute(() -> {
-                List<LogEntry> entries = stored(read);
-                node.loop().execute(() -> answerIfStillThere(connection, read, entries));
+            resources.readerLoop().execute(() -> {
+                List<LogEntry> entries = readEntries(read);
+                node.loop().execute(() -> respondIfUnchanged(connection, read, entries));
             });
         }
     }
@@ -58,9 +58,9 @@ public final class RepairRequestHandler {
         }
     }
 
-    private List<LogEntry> stored(Packet.ReadStored read) {
+    private List<LogEntry> readEntries(Packet.ReadStored read) {
         try {
-            return parts.store().read(read.fromIndex(), read.toIndex(), Packet.ReadStored.MAX_BYTES);
+            return resources.store().read(read.fromIndex(), read.toIndex(), Packet.ReadStored.MAX_BYTES);
         } catch (IOException e) {
             corruption.found(e, CorruptionListener.NO_RETRY);
             return List.of();
@@ -68,30 +68,26 @@ public final class RepairRequestHandler {
     }
 
     /** Sends the entries, unless some were truncated or compacted while they were being read. */
-    private void answerIfStillThere(Connection connection, Packet.ReadStored read, List<LogEntry> entries) {
+    private void respondIfUnchanged(Connection connection, Packet.ReadStored read, List<LogEntry> entries) {
         RaftCore core = node.core();
-        boolean isStillThere = !entries.isEmpty()
+        boolean isUnchanged = !entries.isEmpty()
                 && read.fromIndex() > core.baseIndex()
                 && entries.get(entries.size() - 1).index() <= core.lastIndex()
                 && entries.stream().allMatch(entry -> core.termAt(entry.index()) == entry.term());
-        if (isStillThere) {
-            answer(connection, read, entries);
+        if (isUnchanged) {
+            respond(connection, read, entries);
         } else {
-            refuse(connection, read);
+            node.answer(connection, notStored(read));
         }
     }
 
-    private void answer(Connection connection, Packet.ReadStored read, List<LogEntry> entries) {
+    private void respond(Connection connection, Packet.ReadStored read, List<LogEntry> entries) {
         RaftCore core = node.core();
-        boolean hasBefore = !entries.isEmpty() || read.fromIndex() == core.lastIndex() + 1;
-        long termBefore = hasBefore ? core.termAt(read.fromIndex() - 1) : 0;
+        boolean hasTermBefore = !entries.isEmpty() || read.fromIndex() == core.lastIndex() + 1;
+        long termBefore = hasTermBefore ? core.termAt(read.fromIndex() - 1) : 0;
         long leadsInTerm = node.leads() ? core.term() : 0;
         node.answer(
                 connection, new Packet.Stored(read.requestId(), termBefore, entries, core.lastIndex(), leadsInTerm));
-    }
-
-    private void refuse(Connection connection, Packet.ReadStored read) {
-        node.answer(connection, notStored(read));
     }
 
     /** Returns the rejection for entries that cannot be served. */

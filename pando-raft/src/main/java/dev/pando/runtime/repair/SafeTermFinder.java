@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * voter either, and that voter votes only once per term. So it is enough to learn the term of every server, including
  * those that may have become voters without the other voter's knowledge.
  *
- * <p>See {@code docs/internals/repair.md}.
+ * <p>Runs on the repair's event loop. See {@code docs/internals/repair.md}.
  */
 final class SafeTermFinder {
     /** With at most this many voters, every quorum includes all of them. */
@@ -34,40 +34,40 @@ final class SafeTermFinder {
     private final MemberId self;
 
     /** The configurations in this member's log: the latest known to be committed, and all later ones. */
-    private final List<ConfigurationAt> own;
+    private final List<ConfigurationAt> localConfigurations;
 
     /** The latest reply from each member. */
     private final Map<MemberId, Packet.TermReply> replies = new HashMap<>();
 
     /** By term, the last index of the leader's log when it first replied. */
-    private final Map<Long, Long> leadersLogs = new HashMap<>();
+    private final Map<Long, Long> leaderLastIndexes = new HashMap<>();
 
     /** The highest term in which a new entry has committed since polling began; 0 if there is none. */
-    private long termOfCommit;
+    private long commitTerm;
 
-    SafeTermFinder(MemberId self, List<ConfigurationAt> own) {
+    SafeTermFinder(MemberId self, List<ConfigurationAt> localConfigurations) {
         this.self = self;
-        this.own = List.copyOf(own);
+        this.localConfigurations = List.copyOf(localConfigurations);
     }
 
     void replied(MemberId member, Packet.TermReply reply) {
         replies.put(member, reply);
         if (reply.leads()) {
-            long lastIndex = leadersLogs.computeIfAbsent(reply.term(), term -> reply.lastIndex());
+            long lastIndex = leaderLastIndexes.computeIfAbsent(reply.term(), term -> reply.lastIndex());
             if (reply.commitIndex() > lastIndex) {
-                termOfCommit = Math.max(termOfCommit, reply.term());
+                commitTerm = Math.max(commitTerm, reply.term());
             }
         }
     }
 
     /** Whether {@link #term} is known. */
     boolean isComplete() {
-        return termOfCommit > 0 || haveAllOfAPairReplied();
+        return commitTerm > 0 || haveAllOfAPairReplied();
     }
 
     private boolean haveAllOfAPairReplied() {
         Map<MemberId, Server> servers = servers();
-        boolean isPair = ownVoters() <= PAIR
+        boolean isPair = localVoters() <= PAIR
                 && servers.keySet().stream()
                         .map(replies::get)
                         .allMatch(reply -> reply == null || reply.voters() <= PAIR);
@@ -75,8 +75,8 @@ final class SafeTermFinder {
     }
 
     /** Counts the voters according to this member's own log. */
-    private long ownVoters() {
-        return latestOwn()
+    private long localVoters() {
+        return latestLocal()
                 .flatMap(at ->
                         at.configuration().servers().stream().map(Server::id).filter(at.configuration()::isVoter))
                 .distinct()
@@ -84,15 +84,15 @@ final class SafeTermFinder {
     }
 
     /** Returns the configurations in this member's log that may still be in effect. */
-    private Stream<ConfigurationAt> latestOwn() {
+    private Stream<ConfigurationAt> latestLocal() {
         long committed = configurationIndex();
-        return own.stream().filter(at -> at.index() >= committed);
+        return localConfigurations.stream().filter(at -> at.index() >= committed);
     }
 
     /** Returns the term in which the member may resume. It must act as if it had already voted in that term. */
     long term() {
-        return termOfCommit > 0
-                ? termOfCommit
+        return commitTerm > 0
+                ? commitTerm
                 : replies.values().stream()
                         .mapToLong(Packet.TermReply::term)
                         .max()
@@ -110,7 +110,7 @@ final class SafeTermFinder {
      */
     Set<String> addresses() {
         return Stream.concat(
-                        own.stream().flatMap(at -> at.configuration().servers().stream()),
+                        localConfigurations.stream().flatMap(at -> at.configuration().servers().stream()),
                         replies.values().stream().flatMap(reply -> reply.servers().stream()))
                 .filter(server -> !server.id().equals(self))
                 .map(Server::address)
@@ -130,7 +130,7 @@ final class SafeTermFinder {
     private Map<MemberId, Server> servers() {
         long committed = configurationIndex();
         Deque<Server> found = new ArrayDeque<>();
-        latestOwn().forEach(at -> found.addAll(at.configuration().servers()));
+        latestLocal().forEach(at -> found.addAll(at.configuration().servers()));
         for (Packet.TermReply reply : replies.values()) {
             if (reply.configurationIndex() == committed) {
                 found.addAll(reply.servers());
@@ -148,7 +148,10 @@ final class SafeTermFinder {
     }
 
     private long configurationIndex() {
-        long known = own.stream().mapToLong(ConfigurationAt::index).min().orElse(0);
+        long known = localConfigurations.stream()
+                .mapToLong(ConfigurationAt::index)
+                .min()
+                .orElse(0);
         return replies.values().stream()
                 .mapToLong(Packet.TermReply::configurationIndex)
                 .reduce(known, Math::max);

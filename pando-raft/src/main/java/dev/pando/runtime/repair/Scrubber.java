@@ -18,60 +18,60 @@ final class Scrubber {
 
     private final NodeContext node;
     private final NodeMonitor monitor;
-    private final NodeResources parts;
-    private final RepairCoordinator coordinator;
+    private final NodeResources resources;
+    private final CorruptionListener corruption;
     private final Scrub scrub;
 
     /** The bytes read in the current pass. */
-    private long bytes;
+    private long passBytes;
 
-    Scrubber(NodeContext node, NodeResources parts, NodeMonitor monitor, RepairCoordinator coordinator) {
+    Scrubber(NodeContext node, NodeResources resources, NodeMonitor monitor, CorruptionListener corruption) {
         this.node = node;
         this.monitor = monitor;
-        this.parts = parts;
-        this.coordinator = coordinator;
-        this.scrub = parts.store().scrub();
+        this.resources = resources;
+        this.corruption = corruption;
+        this.scrub = resources.store().scrub();
     }
 
     void begin() {
-        if (parts.scrubBytesPerSecond() > 0) {
+        if (resources.scrubBytesPerSecond() > 0) {
             scheduleNext(MIN_PASS_BYTES);
         }
     }
 
-    private void scheduleNext(long read) {
-        double seconds = (double) read / parts.scrubBytesPerSecond();
+    private void scheduleNext(long readBytes) {
+        double seconds = (double) readBytes / resources.scrubBytesPerSecond();
         node.loop().schedule((long) (seconds * 1e9), () -> {
             if (!node.isStopped()) {
-                parts.readerLoop().execute(this::readNext);
+                resources.readerLoop().execute(this::readNext);
             }
         });
     }
 
     private void readNext() {
         try {
-            long read = scrub.next();
-            node.loop().execute(() -> hasRead(read));
+            long readBytes = scrub.next();
+            node.loop().execute(() -> onRead(readBytes));
         } catch (IOException e) {
-            coordinator.found(e, CorruptionListener.NO_RETRY);
+            corruption.found(e, CorruptionListener.NO_RETRY);
             node.loop().execute(() -> scheduleNext(e instanceof CorruptLogException ? 1 : MIN_PASS_BYTES));
         }
     }
 
-    private void hasRead(long read) {
-        if (read > 0) {
-            bytes += read;
-            monitor.measurements().scrubbed(read);
-            scheduleNext(read);
+    private void onRead(long readBytes) {
+        if (readBytes > 0) {
+            passBytes += readBytes;
+            monitor.measurements().scrubbed(readBytes);
+            scheduleNext(readBytes);
         } else {
-            long rest = Math.max(0, MIN_PASS_BYTES - bytes);
-            bytes = 0;
-            scheduleNext(rest);
+            long remainingBytes = Math.max(0, MIN_PASS_BYTES - passBytes);
+            passBytes = 0;
+            scheduleNext(remainingBytes);
         }
     }
 
     void close() {
-        parts.readerLoop().execute(() -> {
+        resources.readerLoop().execute(() -> {
             try {
                 scrub.close();
             } catch (IOException e) {

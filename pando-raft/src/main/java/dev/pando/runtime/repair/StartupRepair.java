@@ -2,36 +2,23 @@ package dev.pando.runtime.repair;
 
 import dev.pando.InvalidDataException;
 import dev.pando.RemovedException;
-import dev.pando.core.entry.EntryKind;
-import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.DataDirectories;
-import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.peer.PeerConnections;
-import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
-import dev.pando.transport.Connection;
-import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
-import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
 
 /**
  * Repairs a member's log before the member starts. It asks the other members in turn for the entries that are corrupt
@@ -42,10 +29,8 @@ import org.slf4j.event.Level;
  * <p>Runs on the given event loop.
  */
 public final class StartupRepair {
-    private static final int MAX_REJECTIONS = 20;
-
     /** Buffered entries may use the heap size divided by this, because they are copied twice on the way to a file. */
-    private static final int HEAP_SHARE = 4;
+    private static final int HEAP_DIVISOR = 4;
 
     /** The maximum size of one log segment. */
     private static final long MAX_BUFFERED_BYTES = 1 << 30;
@@ -56,27 +41,12 @@ public final class StartupRepair {
     private final DataDirectory directory;
     private final Identity identity;
     private final LogRepair repair;
-
-    /**
-     * The addresses to ask. Addresses from other members' configurations are added, because the repair may need the
-     * leader.
-     */
-    private final List<String> addresses;
-
+    private final RepairPeerSelector peers;
     private final Hello hello;
     private final long timeoutNanos;
     private final long maxBufferedBytes;
     private final Transport.Listening listening;
-    private final CompletableFuture<Void> whole = new CompletableFuture<>();
-
-    /** The position in {@link #addresses} of the member to ask. */
-    private int turn;
-
-    /** The number of consecutive members that could not help. */
-    private int failedAttempts;
-
-    /** The number of responses, since the last progress, saying that the missing entries were compacted. */
-    private int compactedReplies;
+    private final CompletableFuture<Void> completion = new CompletableFuture<>();
 
     /**
      * The first index of a range that does not fit into memory, and for which no member asked since has offered a
@@ -87,21 +57,19 @@ public final class StartupRepair {
     /** The value of {@link LogRepair#progress} when a member last helped. */
     private long progress;
 
-    private @Nullable Peer peer;
+    /** The fetch from the current peer; null if there is no connection to one. */
+    private @Nullable RangeFetch fetch;
 
-    /** Polls for a safe term if this member has lost its own. */
-    private @Nullable PeerTermFetcher termFetcher;
-
-    /** A human-readable list of the members that have not replied yet. Read by any thread. */
-    private volatile String awaited = "";
+    /** Null unless this member has lost its term and vote, and its log is complete. Read by any thread. */
+    private volatile @Nullable LostVoteRecovery voteRecovery;
 
     /** Counts the times that the repair made progress. Read by any thread. */
     private final AtomicLong steps = new AtomicLong();
 
     /** The most bytes that any attempt has received for the range currently requested. */
-    private long furthest;
+    private long maxReceivedBytes;
 
-    private boolean closed;
+    private boolean isClosed;
 
     /** @param hello the handshake to send, which identifies this node as a member that is not running yet */
     public StartupRepair(
@@ -122,7 +90,7 @@ public final class StartupRepair {
         this.directory = directory;
         this.identity = identity;
         this.repair = repair;
-        this.addresses = new ArrayList<>(addresses);
+        this.peers = new RepairPeerSelector(identity.member(), addresses);
         this.hello = hello;
         this.timeoutNanos = timeoutNanos;
         this.maxBufferedBytes = maxBufferedBytes(environment);
@@ -135,7 +103,7 @@ public final class StartupRepair {
 
     /** Returns the maximum bytes of entries that may be buffered for one repair write. */
     static long maxBufferedBytes(Environment environment) {
-        return Math.min(MAX_BUFFERED_BYTES, environment.heapBytes() / HEAP_SHARE);
+        return Math.min(MAX_BUFFERED_BYTES, environment.heapBytes() / HEAP_DIVISOR);
     }
 
     /**
@@ -143,24 +111,18 @@ public final class StartupRepair {
      * start. It fails if the log cannot be repaired.
      */
     public CompletableFuture<Void> whole() {
-        return whole;
+        return completion;
     }
 
     /** Lists the members whose term is still needed; empty if there are none. Called by any thread. */
     public String awaited() {
-        return awaited;
+        LostVoteRecovery recovery = voteRecovery;
+        return recovery == null ? "" : recovery.awaited();
     }
 
     /** Returns a counter that grows whenever new data arrives from another member. Called by any thread. */
     public long steps() {
         return steps.get();
-    }
-
-    private void recordReceived(long bytes) {
-        if (bytes > furthest) {
-            furthest = bytes;
-            steps.incrementAndGet();
-        }
     }
 
     /** Aborts the repair. Entries that are already repaired are kept. Called by any thread. */
@@ -169,15 +131,14 @@ public final class StartupRepair {
     }
 
     private void end(@Nullable Throwable cause) {
-        if (closed) {
+        if (isClosed) {
             return;
         }
-        closed = true;
-        if (peer != null) {
-            peer.end();
-        }
-        if (termFetcher != null) {
-            termFetcher.end();
+        isClosed = true;
+        closeFetch();
+        LostVoteRecovery recovery = voteRecovery;
+        if (recovery != null) {
+            recovery.close();
         }
         listening.close();
         environment.close();
@@ -185,9 +146,9 @@ public final class StartupRepair {
         DataDirectories.close(directory, log);
         loop.close();
         if (cause == null) {
-            whole.complete(null);
+            completion.complete(null);
         } else {
-            whole.completeExceptionally(cause);
+            completion.completeExceptionally(cause);
         }
     }
 
@@ -199,14 +160,11 @@ public final class StartupRepair {
         }
     }
 
-    /**
-     * Handles a removal that happened while this member was down. A snapshot covers only committed entries, so a
-     * removal recorded in it is final.
-     */
-    private void wasRemoved() throws IOException {
-        directory.save(identity.withState(Identity.State.REMOVED));
-        end(new RemovedException("Member " + identity.member() + " was removed from its cluster, and its data cannot be"
-                + " used again. Join as a new member with an empty data directory."));
+    private void closeFetch() {
+        if (fetch != null) {
+            fetch.close();
+            fetch = null;
+        }
     }
 
     /** Fails the repair because the replacement entries do not fit into memory. */
@@ -223,31 +181,29 @@ public final class StartupRepair {
      * Fails the repair if a peer rejected this member's options or version, since no member will help until they
      * change.
      */
-    private boolean endIfRefused(ConnectionHandler.CloseReason reason) {
-        boolean isFinal = reason.refusal() == Verdict.Code.OPTIONS || reason.refusal() == Verdict.Code.LEVEL;
-        if (isFinal) {
+    private void failIfIncompatible(@Nullable CloseReason reason) {
+        if (reason != null && (reason.refusal() == Verdict.Code.OPTIONS || reason.refusal() == Verdict.Code.LEVEL)) {
             end(new InvalidDataException("The log in " + directory.path()
                     + " is corrupt and cannot be repaired, because another member refused the connection: "
                     + reason.detail()));
         }
-        return isFinal;
     }
 
     /** Fails the repair after a local I/O error. */
-    private void failed(IOException cause) {
+    private void failOnIo(IOException cause) {
         end(new InvalidDataException(String.valueOf(cause.getMessage()), cause));
     }
 
     /** Requests the next missing data, or finishes the repair. */
     private void proceed() {
-        if (closed) {
+        if (isClosed) {
             return;
         }
         try {
             LogRepair.Missing missing = repair.next();
             boolean isVoteLost = repair.term() == LogRepair.UNKNOWN;
             if (missing == null && isVoteLost) {
-                findTerm();
+                recoverVote();
             } else if (missing == null) {
                 log.info("Repaired the log of member {}.", identity.member().brief());
                 end(null);
@@ -256,389 +212,116 @@ public final class StartupRepair {
                         + directory.path() + ", so it is unknown which entries member " + identity.member()
                         + " acknowledged. Join as a new member, with an empty directory, to replace this one."));
             } else {
-                ask(missing);
+                request(missing);
             }
         } catch (IOException e) {
-            failed(e);
+            failOnIo(e);
         }
     }
 
-    private void findTerm() throws IOException {
-        if (peer != null) {
-            peer.end();
-            peer = null;
-        }
-        SafeTermFinder poll = new SafeTermFinder(identity.member(), repair.configurations());
-        PeerTermFetcher begun = new PeerTermFetcher(loop, new TermFetcherOwner(poll), timeoutNanos, poll, addresses);
-        termFetcher = begun;
-        begun.ask();
-    }
-
-    /** Connects the {@link PeerTermFetcher} to this repair. */
-    private final class TermFetcherOwner implements PeerTermFetcher.Owner {
-        private final SafeTermFinder poll;
-
-        TermFetcherOwner(SafeTermFinder poll) {
-            this.poll = poll;
-        }
-
-        @Override
-        public Connection connect(String address, ConnectionHandler handler) {
-            return environment.transport().connect(address, hello, PeerConnections.on(loop, handler));
-        }
-
-        @Override
-        public void awaits(List<Server> servers) {
-            awaited = servers.stream()
-                    .map(server -> server.id().brief() + " at " + server.address())
-                    .collect(Collectors.joining(", "));
-        }
-
-        @Override
-        public void completed() {
-            try {
-                repair.restoreVote(poll.term(), identity.member());
-                proceed();
-            } catch (IOException e) {
-                failed(e);
-            }
-        }
-
-        @Override
-        public void lost(ConnectionHandler.CloseReason reason) {
-            endIfRefused(reason);
-        }
-    }
-
-    private void ask(LogRepair.Missing missing) {
-        if (failedAttempts >= addresses.size() && oversizedFrom > 0) {
+    private void request(LogRepair.Missing missing) {
+        if (peers.haveAllFailed() && oversizedFrom > 0) {
             failOversized(oversizedFrom);
-            return;
-        }
-        if (failedAttempts >= addresses.size()) {
-            failedAttempts = 0;
+        } else if (peers.haveAllFailed()) {
+            peers.resetFailures();
             loop.schedule(timeoutNanos / 4, this::proceed);
-            return;
+        } else if (fetch == null) {
+            RangeFetch.Context context =
+                    new RangeFetch.Context(loop, log, identity.member(), repair, peers, timeoutNanos, maxBufferedBytes);
+            fetch = new RangeFetch(context, this::connect, missing, new FetchListener());
+        } else {
+            fetch.fetch(missing);
         }
-        Peer asked = peer;
-        if (asked == null) {
-            asked = new Peer(addresses.get(turn));
-            peer = asked;
-        }
-        asked.ask(missing);
     }
 
-    private void learnAddresses(LogEntry configuration) {
+    private void recoverVote() throws IOException {
+        closeFetch();
+        SafeTermFinder finder = new SafeTermFinder(identity.member(), repair.configurations());
+        LostVoteRecovery recovery = new LostVoteRecovery(
+                loop,
+                this::connect,
+                timeoutNanos,
+                finder,
+                peers.addresses(),
+                this::restoreVote,
+                this::failIfIncompatible);
+        voteRecovery = recovery;
+        recovery.startRound();
+    }
+
+    private void restoreVote(long safeTerm) {
         try {
-            learnAddresses(Configuration.decode(configuration.payload()).servers());
-        } catch (IllegalArgumentException e) {
-            log.say(Level.DEBUG, e, "Could not decode the configuration in {}.", configuration);
+            repair.restoreVote(safeTerm, identity.member());
+            proceed();
+        } catch (IOException e) {
+            failOnIo(e);
         }
     }
 
-    private void learnAddresses(Collection<Server> servers) {
-        for (Server server : servers) {
-            if (!server.id().equals(identity.member()) && !addresses.contains(server.address())) {
-                addresses.add(server.address());
-            }
-        }
+    private RepairConnection connect(String address, RepairConnection.Handler handler) {
+        return new RepairConnection(
+                loop,
+                timeoutNanos,
+                events -> environment.transport().connect(address, hello, PeerConnections.on(loop, events)),
+                handler);
     }
 
-    private void attemptFinished(boolean isUseful) {
-        if (repair.progress() > progress) {
-            progress = repair.progress();
-            furthest = 0;
-            steps.incrementAndGet();
-            failedAttempts = 0;
-            compactedReplies = 0;
-            oversizedFrom = 0;
-        }
-        if (!isUseful) {
-            failedAttempts++;
-            turn = (turn + 1) % addresses.size();
-            if (peer != null) {
-                peer.end();
-                peer = null;
-            }
-        }
-        proceed();
-    }
-
-    /** The connection to the member that is being asked for repair data. */
-    private final class Peer implements ConnectionHandler {
-        private final Connection connection;
-        private LogRepair.@Nullable Missing missing;
-
-        /** The entries received so far, starting at the first requested index. */
-        private final List<LogEntry> entries = new ArrayList<>();
-
-        /** The size of the received entries, excluding those that are intact locally. */
-        private long bytes;
-
-        /** The size of all received entries. */
-        private long bufferedBytes;
-
-        /** The number of rejections while fetching the current range. */
-        private int rejections;
-
-        private long fromIndex;
-        private long toIndex;
-        private long termBefore;
-
-        /**
-         * Whether the peer is the leader and lacks the missing entries. They were then never committed, so the leader's
-         * entries replace them, up to where this log ended. See {@link LogRepair#replace}.
-         */
-        private boolean isReplacing;
-
-        /** Fetches the peer's snapshot if no member has the entries any more. */
-        private @Nullable StartupSnapshotFetcher snapshot;
-
-        private long requestId;
-        private boolean isOpen;
-        private boolean isOver;
-        private EventLoop.@Nullable Timer timeout;
-
-        Peer(String address) {
-            connection = environment.transport().connect(address, hello, PeerConnections.on(loop, this));
-        }
-
-        void ask(LogRepair.Missing wanted) {
-            missing = wanted;
-            isReplacing = wanted.isForLeader();
-            ask(wanted.firstIndex(), wanted.lastIndex());
-        }
-
-        private void ask(long from, long to) {
-            entries.clear();
-            bytes = 0;
-            bufferedBytes = 0;
-            rejections = 0;
-            fromIndex = from;
-            toIndex = to;
-            requestNext();
-        }
-
-        private void requestNext() {
-            send(new Packet.ReadStored(requestId + 1, fromIndex + entries.size(), toIndex));
-        }
-
-        /** @param request must carry the next request id */
-        private void send(Packet request) {
-            restartTimeout();
-            if (isOpen) {
-                requestId++;
-                connection.send(NodeResources.GROUP, request);
-            }
-        }
-
-        private void restartTimeout() {
-            if (timeout != null) {
-                timeout.cancel();
-            }
-            timeout = loop.schedule(timeoutNanos, this::fail);
-        }
-
-        void end() {
-            isOver = true;
-            if (timeout != null) {
-                timeout.cancel();
-            }
-            if (snapshot != null) {
-                snapshot.close();
-            }
-            connection.close();
-        }
-
-        private void fail() {
-            if (!isOver) {
-                attemptFinished(false);
+    /** Tracks the progress of a {@link RangeFetch}, and continues or ends the repair when the fetch finishes. */
+    private final class FetchListener implements RangeFetch.Listener {
+        @Override
+        public void received(long bytes) {
+            if (bytes > maxReceivedBytes) {
+                maxReceivedBytes = bytes;
+                steps.incrementAndGet();
             }
         }
 
         @Override
-        public void opened(Connection opened, Verdict.Welcome welcome) {
-            isOpen = true;
-            if (!isOver) {
-                requestNext();
+        public void finished(boolean isUseful) {
+            if (repair.progress() > progress) {
+                progress = repair.progress();
+                maxReceivedBytes = 0;
+                oversizedFrom = 0;
+                steps.incrementAndGet();
+                peers.resetFailures();
+                peers.resetCompacted();
+            }
+            if (!isUseful) {
+                peers.advance();
+                closeFetch();
+            }
+            proceed();
+        }
+
+        @Override
+        public void connectionLost(@Nullable CloseReason reason) {
+            failIfIncompatible(reason);
+            if (!isClosed) {
+                finished(false);
             }
         }
 
         @Override
-        public void received(Connection from, long group, Packet packet) {
-            if (isOver) {
-                return;
-            }
-            if (packet instanceof Packet.Stored stored && stored.requestId() == requestId) {
-                take(stored);
-            } else if (packet instanceof Packet.TermReply known && known.requestId() == requestId) {
-                learnAddresses(known.servers());
-                fail();
-            } else if (packet instanceof Packet.Refused refused && refused.requestId() == requestId) {
-                refused();
-            } else if (snapshot != null) {
-                copy(snapshot, packet);
-            }
-        }
-
-        /**
-         * Retries after a rejection, because the peer may not yet be able to read entries that it has just appended.
-         */
-        private void refused() {
-            rejections++;
-            if (entries.isEmpty() || rejections > MAX_REJECTIONS) {
-                fail();
-            } else {
-                loop.schedule(timeoutNanos / MAX_REJECTIONS, () -> {
-                    if (!isOver) {
-                        requestNext();
-                    }
-                });
-            }
-        }
-
-        private void take(Packet.Stored stored) {
-            boolean isSameLog = entries.isEmpty()
-                    || stored.entries().isEmpty()
-                    || stored.termBefore() == entries.get(entries.size() - 1).term();
-            if (!isSameLog) {
-                fail(); // the peer has truncated entries that it sent earlier
-                return;
-            }
-            if (entries.isEmpty()) {
-                termBefore = stored.termBefore();
-                toIndex = isReplacing ? Math.min(stored.lastIndex(), missing().endIndex()) : toIndex;
-            }
-            for (LogEntry entry : stored.entries()) {
-                if (entry.kind() == EntryKind.CONFIG) {
-                    learnAddresses(entry);
-                }
-                entries.add(entry);
-                bytes += entry.index() < missing().lostFrom() ? 0 : entry.length();
-                bufferedBytes += entry.length();
-            }
-            recordReceived(bufferedBytes);
-            boolean mayReplace = stored.leadsInTerm() >= repair.term();
-            if (bufferedBytes > maxBufferedBytes) {
-                takeOversized(mayReplace);
-                return;
-            }
-            long next = fromIndex + entries.size();
-            boolean endsBefore = isReplacing && stored.lastIndex() < next - 1;
-            boolean isComplete =
-                    next > toIndex || (isReplacing && bytes >= missing().mostBytes());
-            if (isReplacing && !mayReplace) {
-                send(new Packet.TermQuery(requestId + 1)); // the peer may know the leader's address
-            } else if (isComplete && !endsBefore) {
-                put(mayReplace, stored.lastIndex());
-            } else if (!stored.entries().isEmpty()) {
-                requestNext();
-            } else if (stored.lastIndex() >= next) {
-                onCompacted();
-            } else if (mayReplace) {
-                replace(stored.lastIndex());
-            } else {
-                fail();
-            }
-        }
-
-        /** Handles a range that does not fit into memory at once. */
-        private void takeOversized(boolean mayReplace) {
-            if (isReplacing && !mayReplace) {
-                fail();
-            } else if (!isReplacing) {
+        public void oversized(long fromIndex, boolean maySnapshotReplace) {
+            if (maySnapshotReplace) {
                 oversizedFrom = fromIndex;
-                askForSnapshot(toIndex);
-            } else if (entries.size() == 1 || !missing().mayComeInParts()) {
+            } else {
                 failOversized(fromIndex);
-            } else {
-                try {
-                    attemptFinished(repair.replaceInPart(fromIndex, termBefore, entries));
-                } catch (IOException e) {
-                    failed(e);
-                }
             }
         }
 
-        /**
-         * Handles entries that the peer has compacted. Another member may still have them. If none does, a snapshot
-         * replaces them here too.
-         */
-        private void onCompacted() {
-            compactedReplies++;
-            if (compactedReplies <= addresses.size()) {
-                fail();
-            } else if (repair.isGone(fromIndex)) {
-                compactedReplies = 0;
-                attemptFinished(true);
-            } else {
-                askForSnapshot(fromIndex);
-            }
-        }
-
-        /** Requests a snapshot that covers at least the given index. */
-        private void askForSnapshot(long index) {
-            entries.clear();
-            snapshot = new StartupSnapshotFetcher(repair, log);
-            send(new Packet.SnapshotQuery(requestId + 1, index));
-        }
-
-        private void copy(StartupSnapshotFetcher copy, Packet packet) {
-            try {
-                if (packet instanceof Packet.SnapshotOffer offered
-                        && offered.point().removed().contains(identity.member())) {
-                    wasRemoved();
-                } else if (!copy.take(packet)) {
-                    fail();
-                } else if (copy.isComplete()) {
-                    copy.install();
-                    snapshot = null;
-                    attemptFinished(true);
-                } else {
-                    recordReceived(copy.received());
-                    Packet next = copy.next(requestId + 1);
-                    if (next == null) {
-                        restartTimeout();
-                    } else {
-                        send(next);
-                    }
-                }
-            } catch (CorruptLogException e) {
-                log.info("Received a corrupt snapshot: {}", e.getMessage());
-                fail();
-            } catch (IOException e) {
-                failed(e);
-            }
-        }
-
-        private void put(boolean mayReplace, long lastIndex) {
-            try {
-                boolean isUseful =
-                        isReplacing ? repair.replace(fromIndex, termBefore, entries) : repair.put(termBefore, entries);
-                if (isUseful || isReplacing || !mayReplace) {
-                    attemptFinished(isUseful);
-                } else {
-                    replace(lastIndex);
-                }
-            } catch (IOException e) {
-                failed(e);
-            }
-        }
-
-        private void replace(long lastIndex) {
-            isReplacing = true;
-            ask(Math.min(lastIndex + 1, missing().firstIndex()), lastIndex);
-        }
-
-        private LogRepair.Missing missing() {
-            return Objects.requireNonNull(missing);
+        /** A snapshot covers only committed entries, so a removal recorded in it is final. */
+        @Override
+        public void removed() throws IOException {
+            directory.save(identity.withState(Identity.State.REMOVED));
+            end(new RemovedException(
+                    "Member " + identity.member() + " was removed from its cluster, and its data cannot be"
+                            + " used again. Join as a new member with an empty data directory."));
         }
 
         @Override
-        public void closed(Connection old, CloseReason reason) {
-            if (isOver || !endIfRefused(reason)) {
-                fail();
-            }
+        public void failed(IOException cause) {
+            failOnIo(cause);
         }
     }
 }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts connections at the member's address during {@link StartupRepair}. It admits only members that are repairing
- * their own logs, and serves them stored entries.
+ * their own logs, and serves them stored entries. The handshake runs on a transport thread, and requests run on the
+ * repair's event loop.
  */
 public final class StartupRepairAcceptor implements Transport.Acceptor {
     private final EventLoop loop;
@@ -73,7 +74,7 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
             @Override
             public void received(Connection from, long group, Packet packet) {
                 if (packet instanceof Packet.ReadStored read) {
-                    from.send(group, answer(read, hello.maxLevel()));
+                    from.send(group, respond(read, hello.maxLevel()));
                 } else {
                     from.close();
                 }
@@ -87,7 +88,7 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
     }
 
     /** @param level the requester's highest protocol level; entries that it could not read are not served */
-    private Packet answer(Packet.ReadStored read, int level) {
+    private Packet respond(Packet.ReadStored read, int level) {
         LogRepair stored = repair;
         try {
             List<LogEntry> entries = stored == null || stored.level() > level
