@@ -49,11 +49,11 @@ public final class RepairCoordinator implements CorruptionListener {
                 return;
             }
             if (!(failure instanceof CorruptLogException corruption)) {
-                couldNotRead(failure, retry);
+                onReadError(failure, retry);
             } else if (resources.store().snapshots().isIn(corruption)) {
-                snapshots.found(corruption, retry);
+                snapshots.onCorruption(corruption, retry);
             } else {
-                segments.found(corruption, retry);
+                segments.onCorruption(corruption, retry);
             }
         });
     }
@@ -62,7 +62,7 @@ public final class RepairCoordinator implements CorruptionListener {
      * Handles a read error that is not corruption, such as too many open files. Stops the member if a reader is
      * waiting; otherwise only logs the error, since a later read may succeed.
      */
-    private void couldNotRead(IOException failure, Runnable retry) {
+    private void onReadError(IOException failure, Runnable retry) {
         if (retry == NO_RETRY) {
             node.log().warn("Could not read stored data; it will be read again later: {}", failure.toString());
         } else {
@@ -72,7 +72,7 @@ public final class RepairCoordinator implements CorruptionListener {
 
     @Override
     public void isSnapshotWanted() {
-        snapshots.isWanted();
+        snapshots.onRequestedByPeer();
     }
 
     @Override

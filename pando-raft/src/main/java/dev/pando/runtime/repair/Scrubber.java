@@ -19,17 +19,17 @@ final class Scrubber {
     private final NodeContext node;
     private final NodeMonitor monitor;
     private final NodeResources resources;
-    private final RepairCoordinator coordinator;
+    private final CorruptionListener corruption;
     private final Scrub scrub;
 
     /** The bytes read in the current pass. */
-    private long bytes;
+    private long passBytes;
 
-    Scrubber(NodeContext node, NodeResources resources, NodeMonitor monitor, RepairCoordinator coordinator) {
+    Scrubber(NodeContext node, NodeResources resources, NodeMonitor monitor, CorruptionListener corruption) {
         this.node = node;
         this.monitor = monitor;
         this.resources = resources;
-        this.coordinator = coordinator;
+        this.corruption = corruption;
         this.scrub = resources.store().scrub();
     }
 
@@ -39,8 +39,8 @@ final class Scrubber {
         }
     }
 
-    private void scheduleNext(long read) {
-        double seconds = (double) read / resources.config().scrubBytesPerSecond();
+    private void scheduleNext(long readBytes) {
+        double seconds = (double) readBytes / resources.config().scrubBytesPerSecond();
         node.loop().schedule((long) (seconds * 1e9), () -> {
             if (!node.isStopped()) {
                 resources.loops().reader.execute(this::readNext);
@@ -50,23 +50,23 @@ final class Scrubber {
 
     private void readNext() {
         try {
-            long read = scrub.next();
-            node.loop().execute(() -> hasRead(read));
+            long readBytes = scrub.next();
+            node.loop().execute(() -> onRead(readBytes));
         } catch (IOException e) {
-            coordinator.found(e, CorruptionListener.NO_RETRY);
+            corruption.found(e, CorruptionListener.NO_RETRY);
             node.loop().execute(() -> scheduleNext(e instanceof CorruptLogException ? 1 : MIN_PASS_BYTES));
         }
     }
 
-    private void hasRead(long read) {
-        if (read > 0) {
-            bytes += read;
-            monitor.metrics().scrubbed(read);
-            scheduleNext(read);
+    private void onRead(long readBytes) {
+        if (readBytes > 0) {
+            passBytes += readBytes;
+            monitor.metrics().scrubbed(readBytes);
+            scheduleNext(readBytes);
         } else {
-            long rest = Math.max(0, MIN_PASS_BYTES - bytes);
-            bytes = 0;
-            scheduleNext(rest);
+            long remainingBytes = Math.max(0, MIN_PASS_BYTES - passBytes);
+            passBytes = 0;
+            scheduleNext(remainingBytes);
         }
     }
 

@@ -36,11 +36,11 @@ public final class LogCompactor {
      * The index of the previous snapshot, up to which the log may always be compacted. Used only on the node's event
      * loop, as is the index of the current snapshot below.
      */
-    private long formerSnapshotIndex;
+    private long previousSnapshotIndex;
 
     private long snapshotIndex;
 
-    /** Takes a snapshot. Called on the snapshots' loop. */
+    /** Takes a snapshot. Called on the snapshot loop. */
     public interface Taking {
         /**
          * Writes the snapshot and makes it current.
@@ -60,7 +60,7 @@ public final class LogCompactor {
     }
 
     /** A pending request for a snapshot. */
-    private record Request(long until, Taking taking, CompletableFuture<Void> done) {}
+    private record Request(long lastIndex, Taking taking, CompletableFuture<Void> done) {}
 
     public LogCompactor(
             NodeContext node,
@@ -76,12 +76,12 @@ public final class LogCompactor {
         this.store = resources.store();
         SnapshotStore.Snapshot current = store.snapshots().current();
         snapshotIndex = current == null ? 0 : current.point().index();
-        formerSnapshotIndex = snapshotIndex;
+        previousSnapshotIndex = snapshotIndex;
     }
 
     /** Starts a snapshot of events that the application supplies. Called on the node's event loop. */
-    public void begin(long until, Iterable<byte[]> events, CompletableFuture<Void> done) {
-        begin(until, snapshots -> write(until, events, snapshots), done);
+    public void begin(long lastIndex, Iterable<byte[]> events, CompletableFuture<Void> done) {
+        begin(lastIndex, snapshots -> write(lastIndex, events, snapshots), done);
     }
 
     /**
@@ -90,16 +90,16 @@ public final class LogCompactor {
      *
      * @param done completes on the callback loop
      */
-    public void begin(long until, Taking taking, CompletableFuture<Void> done) {
-        if (until > node.appliedIndex()) {
+    public void begin(long lastIndex, Taking taking, CompletableFuture<Void> done) {
+        if (lastIndex > node.appliedIndex()) {
             complete(
                     done,
-                    new IllegalArgumentException("Cannot compact the log up to index " + until
+                    new IllegalArgumentException("Cannot compact the log up to index " + lastIndex
                             + ": this member has only applied it up to index "
                             + node.appliedIndex() + ". Nothing has changed."));
             return;
         }
-        waiting.add(new Request(until, taking, done));
+        waiting.add(new Request(lastIndex, taking, done));
         proceed();
     }
 
@@ -109,8 +109,9 @@ public final class LogCompactor {
             return;
         }
         long durable = node.core().durableIndex();
-        List<Request> ready =
-                waiting.stream().filter(request -> request.until() <= durable).toList();
+        List<Request> ready = waiting.stream()
+                .filter(request -> request.lastIndex() <= durable)
+                .toList();
         waiting.removeAll(ready);
         ready.forEach(request -> resources.loops().snapshots.execute(() -> take(request)));
     }
@@ -133,7 +134,7 @@ public final class LogCompactor {
             node.loop().execute(listener::roomMade);
             complete(
                     request.done(),
-                    new NotDoneException("The snapshot up to index " + request.until()
+                    new NotDoneException("The snapshot up to index " + request.lastIndex()
                             + " was discarded because the log needs its disk space. Nothing has changed."));
         } catch (IOException e) {
             complete(request.done(), MemberLoops.storageFailed(e));
@@ -164,12 +165,12 @@ public final class LogCompactor {
     }
 
     /** Writes a snapshot of events. Returns whether it became the current snapshot. */
-    private boolean write(long until, Iterable<byte[]> events, SnapshotStore snapshots) throws IOException {
+    private boolean write(long lastIndex, Iterable<byte[]> events, SnapshotStore snapshots) throws IOException {
         SnapshotStore.Snapshot current = snapshots.current();
-        if (current != null && current.point().index() >= until) {
+        if (current != null && current.point().index() >= lastIndex) {
             return false;
         }
-        AppliedState state = AppliedState.at(until, store);
+        AppliedState state = AppliedState.at(lastIndex, store);
         if (state == null) {
             return false;
         }
@@ -190,12 +191,12 @@ public final class LogCompactor {
             return; // the caller is notified that the member has stopped
         }
         if (current.point().index() > snapshotIndex) {
-            formerSnapshotIndex = snapshotIndex;
+            previousSnapshotIndex = snapshotIndex;
             snapshotIndex = current.point().index();
             monitor.tookSnapshot(current);
         }
         corruption.hasSnapshot();
-        long upTo = Math.max(formerSnapshotIndex, Math.min(snapshotIndex, neededAfter()));
+        long upTo = Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));
         resources.loops().writer.execute(() -> {
             try {
                 long base = store.compact(upTo);
@@ -213,14 +214,14 @@ public final class LogCompactor {
     }
 
     /** Returns the lowest match index of the responsive followers, or {@code Long.MAX_VALUE} if there are none. */
-    private long neededAfter() {
-        long least = Long.MAX_VALUE;
+    private long minFollowerMatchIndex() {
+        long min = Long.MAX_VALUE;
         for (FollowerStatus follower : node.core().followers()) {
             if (follower.hasAnswered() && follower.silentTicks() < node.config().electionTicks()) {
-                least = Math.min(least, follower.matchIndex());
+                min = Math.min(min, follower.matchIndex());
             }
         }
-        return least;
+        return min;
     }
 
     /** Completes the future on the callback loop, off the node's event loop. A null failure means success. */

@@ -28,13 +28,13 @@ public final class SnapshotInstaller {
     private @Nullable MemberId source;
 
     /** The snapshot after which the log was reset, until that reset is durable; otherwise null. */
-    private @Nullable SnapshotPoint awaited;
+    private @Nullable SnapshotPoint pending;
 
     /**
      * The number of loads in progress. A member can receive a snapshot while it still loads one at startup; only the
      * last load takes effect.
      */
-    private int loading;
+    private int loadsInFlight;
 
     public SnapshotInstaller(
             NodeContext node,
@@ -76,20 +76,20 @@ public final class SnapshotInstaller {
 
     /** Suspends applying, because the Raft core has reset the log to start after a snapshot. */
     public void begin(SnapshotPoint point) {
-        awaited = point;
+        pending = point;
         applier.hold();
     }
 
     /** Returns whether a fetched snapshot is waiting to replace the log. No other may be fetched in that time. */
     public boolean isUnderWay() {
-        return awaited != null;
+        return pending != null;
     }
 
-    /** Loads the awaited snapshot once the log reset is durable. Called when the durable index advances. */
+    /** Loads the pending snapshot once the log reset is durable. Called when the durable index advances. */
     public void proceed() {
-        SnapshotPoint point = awaited;
+        SnapshotPoint point = pending;
         if (point != null && node.core().durableIndex() >= point.index()) {
-            awaited = null;
+            pending = null;
             corruption.hasSnapshot();
             monitor.receivedSnapshot(Objects.requireNonNull(source), point);
             load();
@@ -97,14 +97,14 @@ public final class SnapshotInstaller {
     }
 
     private void load() {
-        loading++;
+        loadsInFlight++;
         resources.loops().snapshots.execute(() -> {
             try {
                 AppliedState state = AppliedState.ofSnapshot(resources.store().snapshots());
                 node.loop().execute(() -> loaded(state));
             } catch (IOException e) {
                 corruption.found(e, () -> {
-                    loading--;
+                    loadsInFlight--;
                     load();
                 });
             }
@@ -112,8 +112,8 @@ public final class SnapshotInstaller {
     }
 
     private void loaded(AppliedState state) {
-        loading--;
-        if (!node.isStopped() && awaited == null && loading == 0) {
+        loadsInFlight--;
+        if (!node.isStopped() && pending == null && loadsInFlight == 0) {
             listener.installed(state);
             applier.goOnAfter(state.point().index());
         }
