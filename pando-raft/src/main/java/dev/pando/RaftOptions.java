@@ -86,7 +86,7 @@ public final class RaftOptions {
      * @throws InvalidDataException if the data directory is unusable
      */
     public Member start(String listen) {
-        return MemberLauncher.up(MemberBootstrap.Intent.START, this, listen, List.of());
+        return MemberLauncher.start(MemberBootstrap.Intent.START, this, listen, List.of());
     }
 
     /**
@@ -101,7 +101,7 @@ public final class RaftOptions {
      * @throws InvalidDataException if the data directory is unusable
      */
     public Member join(String listen, List<String> via) {
-        return MemberLauncher.up(MemberBootstrap.Intent.JOIN, this, listen, List.copyOf(via));
+        return MemberLauncher.start(MemberBootstrap.Intent.JOIN, this, listen, List.copyOf(via));
     }
 
     /**
@@ -115,7 +115,7 @@ public final class RaftOptions {
      * @throws StartException if the address is unusable
      */
     public Member resume(String listen) {
-        return MemberLauncher.up(MemberBootstrap.Intent.RESUME, this, listen, List.of());
+        return MemberLauncher.start(MemberBootstrap.Intent.RESUME, this, listen, List.of());
     }
 
     /**
@@ -150,7 +150,7 @@ public final class RaftOptions {
      *     already holds a member or is unusable. If writing to the directory failed, empty it before retrying
      */
     public Member restore(String listen, Path backup) {
-        return MemberLauncher.restored(this, listen, new BackupReader.Source() {
+        return MemberLauncher.restore(this, listen, new BackupReader.Source() {
             @Override
             public InputStream open() throws IOException {
                 return Files.newInputStream(backup);

@@ -57,7 +57,7 @@ final class ReloadingTlsContext extends SslContextFactory.Server {
 
     private void reloadFiles() {
         try {
-            files.refreshAnew();
+            files.refreshAndRetry();
         } finally {
             isReloading.set(false);
         }
@@ -65,7 +65,7 @@ final class ReloadingTlsContext extends SslContextFactory.Server {
 
     @Override
     public SSLEngine newSSLEngine() {
-        return files.current().acceptAnybody();
+        return files.current().acceptOptionalClientAuth();
     }
 
     @Override

@@ -102,7 +102,7 @@ final class ClientEngine implements FailoverConnection.Owner {
                     () -> failConnecting("No member responded within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
                             + " ms at " + addresses.configured() + "."));
             whenDone(connected, timeout::cancel);
-            connection.need();
+            connection.ensureConnected();
         });
     }
 
@@ -122,7 +122,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     boolean withdraw(ClientAppend append) {
         boolean isWithdrawn = append.withdraw();
         if (isWithdrawn) {
-            limiter.giveBack(append.payload().length);
+            limiter.release(append.payload().length);
             loop.execute(() -> appender.forget(append));
         }
         return isWithdrawn;
@@ -198,7 +198,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public boolean needsConnection() {
-        return connecting != null || appender.needsLink() || !requests.isEmpty();
+        return connecting != null || appender.needsConnection() || !requests.isEmpty();
     }
 
     @Override
@@ -209,7 +209,7 @@ final class ClientEngine implements FailoverConnection.Owner {
             waiting.complete(connection.peer());
         }
         requests.onConnected();
-        appender.linkUp();
+        appender.onConnected();
     }
 
     @Override
@@ -222,7 +222,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     @Override
     public void onDisconnected() {
         requests.onDisconnected();
-        appender.linkDown();
+        appender.onDisconnected();
     }
 
     @Override
@@ -254,7 +254,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
             appender.add(append);
         }
-        connection.need();
+        connection.ensureConnected();
         appender.proceed();
     }
 
@@ -283,7 +283,7 @@ final class ClientEngine implements FailoverConnection.Owner {
             tails.forEach(tail -> tail.end("the client was closed."));
             connection.close();
         } finally {
-            calls.stopped();
+            calls.failAll();
             limiter.close();
             loop.close();
         }
@@ -293,7 +293,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     private void failInbox(ClosedException why) {
         for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
             if (append.withdraw()) {
-                limiter.giveBack(append.payload().length);
+                limiter.release(append.payload().length);
                 append.fail(why);
             }
         }

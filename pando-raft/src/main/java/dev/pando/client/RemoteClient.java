@@ -141,7 +141,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public Appended append(byte[] payload) {
-        ClientAppend append = ClientAppend.waitedFor(payload);
+        ClientAppend append = ClientAppend.blocking(payload);
         return submit(append, append.result(), REQUEST_TIMEOUT_NANOS);
     }
 
@@ -192,7 +192,7 @@ public final class RemoteClient implements PandoClient {
         } catch (RaftException rejected) {
             return CompletableFuture.failedFuture(rejected);
         }
-        if (!limiter.tryTake(command.length)) {
+        if (!limiter.tryAcquire(command.length)) {
             return CompletableFuture.failedFuture(
                     isClosed.get()
                             ? closed()
@@ -361,12 +361,12 @@ public final class RemoteClient implements PandoClient {
         int size = append.payload().length;
         if (callbacks.isCurrentThread()) {
             // Pending appends complete on this thread, so waiting for capacity here would deadlock.
-            limiter.takeAnyway(size);
+            limiter.forceAcquire(size);
             return;
         }
         try {
-            if (!limiter.take(size, timeoutNanos)) {
-                limiter.giveBack(size);
+            if (!limiter.acquire(size, timeoutNanos)) {
+                limiter.release(size);
                 throw closed();
             }
         } catch (TimeoutException e) {

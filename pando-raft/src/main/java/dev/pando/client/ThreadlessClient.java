@@ -43,7 +43,7 @@ public final class ThreadlessClient {
      */
     public CompletableFuture<Appended> append(byte[] payload) {
         ClientAppend append = ClientAppend.shared(payload);
-        limiter.takeAnyway(payload.length);
+        limiter.forceAcquire(payload.length);
         engine.submit(append);
         return append.result();
     }
@@ -55,7 +55,7 @@ public final class ThreadlessClient {
     public <C, R> CompletableFuture<R> submit(MachineType<C, R> type, C command) {
         byte[] encoded = type.commands().encode(command);
         ClientCommand pending = new ClientCommand(type.id(), encoded, false);
-        limiter.takeAnyway(encoded.length);
+        limiter.forceAcquire(encoded.length);
         engine.submit(pending);
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
     }

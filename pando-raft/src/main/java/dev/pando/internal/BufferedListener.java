@@ -72,7 +72,7 @@ public final class BufferedListener implements Listener {
     }
 
     /** Grants the initial credit, which is the size of the buffer. */
-    public void begin() {
+    public void grantInitialCredit() {
         source.credit(options.bufferBytes());
     }
 

@@ -39,7 +39,7 @@ public final class PendingCalls {
     }
 
     /** Fails all pending and later calls because the member or client has stopped. */
-    public void stopped() {
+    public void failAll() {
         List<Runnable> remaining;
         synchronized (this) {
             hasStopped = true;

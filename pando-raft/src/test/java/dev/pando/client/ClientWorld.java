@@ -113,7 +113,7 @@ final class ClientWorld {
 
     ClientAppend submit(ClientEngine engine, byte[] payload) {
         ClientAppend append = ClientAppend.shared(payload);
-        room.takeAnyway(payload.length);
+        room.forceAcquire(payload.length);
         engine.submit(append);
         return append;
     }

@@ -55,7 +55,7 @@ final class ContentFuzzTest {
 
     private static void readAll(SnapshotCodec.Input in) throws IOException {
         in.sessions();
-        if (in.isOfMachines()) {
+        if (in.hasStateMachines()) {
             in.results();
             byte[] buffer = new byte[1_000];
             while (in.machine() != null) {

@@ -52,7 +52,7 @@ public final class AppendCompleter {
 
     /** Releases capacity before completing the future, because a dependent action may append again. */
     private void complete(ClientAppend append, Runnable completion) {
-        limiter.giveBack(append.payload().length);
+        limiter.release(append.payload().length);
         completion.run();
     }
 }

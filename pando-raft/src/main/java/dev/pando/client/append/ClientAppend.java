@@ -36,7 +36,7 @@ public class ClientAppend implements InflightWindow.Item {
     }
 
     /** Creates an append for a blocking call, whose future is only waited for. */
-    public static ClientAppend waitedFor(byte[] payload) {
+    public static ClientAppend blocking(byte[] payload) {
         return new ClientAppend(payload, true);
     }
 

@@ -137,7 +137,7 @@ public final class ClientAppender {
     }
 
     /** Returns whether there is something to send or a response is due. */
-    public boolean needsLink() {
+    public boolean needsConnection() {
         return !isIdle() || keepAlive.isDue();
     }
 
@@ -155,7 +155,7 @@ public final class ClientAppender {
     }
 
     /** Called when a member is connected. Sends or resends everything that the member may not have. */
-    public void linkUp() {
+    public void onConnected() {
         if (keepAlive.isDue()) {
             renewSession(false);
         }
@@ -164,7 +164,7 @@ public final class ClientAppender {
         retryAll();
     }
 
-    public void linkDown() {
+    public void onDisconnected() {
         stopTimers();
     }
 
@@ -339,7 +339,7 @@ public final class ClientAppender {
         if (isRetry && window.isEmpty() && link.isUp() && isStalled()) {
             link.failOver("The member did not renew this client's session.");
         }
-        link.need();
+        link.ensureConnected();
         link.send(new Packet.Append(session, openedIndex, 0, false, 0, List.of()));
     }
 

@@ -34,7 +34,7 @@ public final class PendingLimiter {
      *
      * @return false if the limiter is closed
      */
-    public boolean take(long size, long timeoutNanos) throws InterruptedException, TimeoutException {
+    public boolean acquire(long size, long timeoutNanos) throws InterruptedException, TimeoutException {
         long deadline = System.nanoTime() + timeoutNanos;
         if (!turnstile.tryLock(timeoutNanos, TimeUnit.NANOSECONDS)) {
             throw new TimeoutException();
@@ -58,7 +58,7 @@ public final class PendingLimiter {
     }
 
     /** Acquires capacity if it is available now and the limiter is open. */
-    public boolean tryTake(long size) {
+    public boolean tryAcquire(long size) {
         lock.lock();
         try {
             boolean isTaken = !closed && fits(size);
@@ -72,7 +72,7 @@ public final class PendingLimiter {
     }
 
     /** Acquires capacity even beyond the limits, for callers that would deadlock if they waited. */
-    public void takeAnyway(long size) {
+    public void forceAcquire(long size) {
         lock.lock();
         try {
             add(size);
@@ -81,7 +81,7 @@ public final class PendingLimiter {
         }
     }
 
-    public void giveBack(long size) {
+    public void release(long size) {
         lock.lock();
         try {
             count--;

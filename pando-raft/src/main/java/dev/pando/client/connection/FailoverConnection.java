@@ -106,7 +106,7 @@ public final class FailoverConnection {
     }
 
     /** Starts connecting, unless a connection is open or an attempt is in progress or scheduled. */
-    public void need() {
+    public void ensureConnected() {
         if (!closed && current == null && backoffTimer == null) {
             connect();
         }

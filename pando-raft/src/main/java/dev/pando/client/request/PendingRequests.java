@@ -175,7 +175,7 @@ public final class PendingRequests {
                 timeout = loop.schedule(timeoutNanos, () -> fail(timeoutError(timeoutNanos)));
             }
             send();
-            connection.need();
+            connection.ensureConnected();
         }
 
         final void sendIfPending() {

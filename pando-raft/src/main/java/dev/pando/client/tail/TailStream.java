@@ -78,7 +78,7 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
         if (address != null) {
             connection.prefer(address);
         }
-        connection.need();
+        connection.ensureConnected();
     }
 
     /** Ends the stream early. The reason completes a sentence. */

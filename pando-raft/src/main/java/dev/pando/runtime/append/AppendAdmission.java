@@ -63,8 +63,8 @@ final class AppendAdmission {
 
     /** @param sender the member whose own session the append is in; null for a client */
     void propose(Append append, @Nullable MemberId sender, Consumer<AppendRefused> reject) {
-        if (!node.leads()) {
-            reject.accept(rejection(append, node.refusals().notLeader(), 0));
+        if (!node.isLeader()) {
+            reject.accept(rejection(append, node.rejections().notLeader(), 0));
             return;
         }
         SessionTable table = latestSessions;
@@ -118,7 +118,7 @@ final class AppendAdmission {
      * session that its successor opened.
      */
     private void rejectUnknownSession(Append append, Consumer<AppendRefused> reject) {
-        node.ask(Event.Read::new, outcome -> {
+        node.request(Event.Read::new, outcome -> {
             if (outcome instanceof Outcome.ReadIndex) {
                 String detail = "The session is not open: it expired or was evicted (limit: 4,096 client sessions).";
                 reject.accept(rejection(append, new Refusal(Refusal.Code.NO_SESSION, null, detail), 0));
@@ -178,8 +178,8 @@ final class AppendAdmission {
 
     /** Proposes the entry that opens a session, unless the log already has it. The owner is null for a client. */
     void proposeSession(long session, @Nullable MemberId owner, long ttlMs, Consumer<Refusal> reject) {
-        if (!node.leads()) {
-            reject.accept(node.refusals().notLeader());
+        if (!node.isLeader()) {
+            reject.accept(node.rejections().notLeader());
             return;
         }
         SessionTable table = latestSessions;
@@ -246,7 +246,7 @@ final class AppendAdmission {
      * applied, and only configurations can have been appended since.
      */
     void becomeReady() {
-        if (latestSessions != null || !node.leads() || !node.hasAppliedOwnTerm()) {
+        if (latestSessions != null || !node.isLeader() || !node.hasAppliedOwnTerm()) {
             return;
         }
         configurationIndex = 0;

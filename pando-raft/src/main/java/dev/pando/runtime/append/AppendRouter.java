@@ -58,9 +58,9 @@ public final class AppendRouter {
         if (session != null && append.firstSequence() <= lastApplied) {
             for (Session.Run run : session.find(append.firstSequence(), Math.min(last, lastApplied))) {
                 if (machines == null) {
-                    node.answer(client, ClientAcknowledger.acknowledgement(append.session(), run));
+                    node.respond(client, ClientAcknowledger.acknowledgement(append.session(), run));
                 } else {
-                    machines.again(append.session(), run);
+                    machines.resend(append.session(), run);
                 }
             }
         }
@@ -70,17 +70,17 @@ public final class AppendRouter {
     }
 
     /** Handles an append from this member's own session. A rejection may reach the session before this returns. */
-    public void fromHere(Packet.Append append) {
+    public void fromLocal(Packet.Append append) {
         route(append, node.self(), rejection -> memberSession.rejected(rejection.refusal()));
     }
 
     /** Handles an append that another member sent to this one as leader, for itself or for a client. */
     public void fromMember(Connection connection, MemberId sender, Packet.Append append) {
-        admission.propose(append, append.forwarded() ? null : sender, rejection -> node.answer(connection, rejection));
+        admission.propose(append, append.forwarded() ? null : sender, rejection -> node.respond(connection, rejection));
     }
 
     private void routeForClient(Packet.Append append, Connection client) {
-        route(node.leads() ? append : forwarded(append), null, rejection -> node.answer(client, rejection));
+        route(node.isLeader() ? append : forwarded(append), null, rejection -> node.respond(client, rejection));
     }
 
     private static Packet.Append forwarded(Packet.Append append) {
@@ -89,15 +89,15 @@ public final class AppendRouter {
     }
 
     private void route(Packet.Append append, @Nullable MemberId sender, Consumer<Packet.AppendRefused> reject) {
-        if (node.leads()) {
+        if (node.isLeader()) {
             admission.propose(append, sender, reject);
         } else if (!node.sendToLeader(append)) {
-            reject.accept(AppendAdmission.rejection(append, node.refusals().noLeader(), 0));
+            reject.accept(AppendAdmission.rejection(append, node.rejections().noLeader(), 0));
         }
     }
 
     /** Passes the leader's rejection of a forwarded append on to its sender. */
-    public void refused(Packet.AppendRefused rejection) {
+    public void rejected(Packet.AppendRefused rejection) {
         if (rejection.session() == memberSession.id()) {
             memberSession.rejected(rejection.refusal());
         } else {
@@ -106,7 +106,7 @@ public final class AppendRouter {
     }
 
     /** Handles the rejection if it is the response to a forwarded open request, and returns whether it is. */
-    public boolean refused(Packet.Refused rejection) {
+    public boolean rejected(Packet.Refused rejection) {
         return opener.rejected(rejection);
     }
 
@@ -119,7 +119,7 @@ public final class AppendRouter {
         opener.fromClient(client, open);
     }
 
-    public void openOwn(long session) {
+    public void openForLocal(long session) {
         opener.route(session, node.self(), 0);
     }
 

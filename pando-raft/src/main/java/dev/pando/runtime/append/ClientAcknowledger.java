@@ -86,7 +86,7 @@ final class ClientAcknowledger {
     private void acknowledge(long session, Session.@Nullable Run run) {
         Connection client = attached.get(session);
         if (run != null && client != null) {
-            node.answer(client, acknowledgement(session, run));
+            node.respond(client, acknowledgement(session, run));
         }
     }
 
@@ -98,11 +98,11 @@ final class ClientAcknowledger {
     void send(long session, Packet packet) {
         Connection client = attached.get(session);
         if (client != null) {
-            node.answer(client, packet);
+            node.respond(client, packet);
         }
     }
 
     void rejectAll(Packet.Refusal reason) {
-        attached.forEach((session, client) -> node.answer(client, new Packet.AppendRefused(session, 0, reason, 0)));
+        attached.forEach((session, client) -> node.respond(client, new Packet.AppendRefused(session, 0, reason, 0)));
     }
 }

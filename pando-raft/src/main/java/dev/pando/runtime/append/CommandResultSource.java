@@ -13,7 +13,7 @@ public interface CommandResultSource {
     void unwatch(Collection<Long> sessions);
 
     /** Sends the results of committed commands again, because their client retried them. */
-    void again(long session, Session.Run committed);
+    void resend(long session, Session.Run committed);
 
     /** The progress of the state machines, and whether they have halted. Any thread. */
     MachinesStatus status();

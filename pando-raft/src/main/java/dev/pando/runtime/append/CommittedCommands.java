@@ -48,14 +48,14 @@ public final class CommittedCommands {
     }
 
     /** Records the outcome of an applied command, if it is the next one of these. */
-    public void carriedOut(long commandSession, long sequence, CommandOutcome<?> outcome) {
+    public void applied(long commandSession, long sequence, CommandOutcome<?> outcome) {
         if (commandSession == session && sequence == firstSequence + settled) {
             outcomes[settled++] = outcome;
         }
     }
 
     /** Adds the completions of the commands that were applied since the last call. */
-    public void answerInto(List<Runnable> completions) {
+    public void drainCompletions(List<Runnable> completions) {
         int from = completed;
         int to = settled;
         if (from < to) {
@@ -72,8 +72,8 @@ public final class CommittedCommands {
      * Adds the completions of all commands up to an applied index. Outcomes that were not observed come from the result
      * cache.
      */
-    public void answerUpTo(long index, ResultCache results, List<Runnable> completions) {
-        answerInto(completions);
+    public void completeUpTo(long index, ResultCache results, List<Runnable> completions) {
+        drainCompletions(completions);
         while (settled < end && firstIndex + settled <= index) {
             completions.add(completion(command(settled), results.find(session, firstSequence + settled)));
             completed = ++settled;
@@ -90,7 +90,7 @@ public final class CommittedCommands {
     }
 
     /** Removes and returns the unsettled commands from this index on, which this member will not apply. */
-    public List<PendingAppend<?>> giveUpFrom(long index) {
+    public List<PendingAppend<?>> abandonFrom(long index) {
         int before = end;
         end = (int) Math.max(settled, Math.min(end, index - firstIndex));
         return Arrays.asList(commands).subList(end, before);

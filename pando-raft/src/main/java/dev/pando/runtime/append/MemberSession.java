@@ -97,7 +97,7 @@ public final class MemberSession {
     }
 
     /** The batcher through which callers submit appends. */
-    public AppendBatcher gathering() {
+    public AppendBatcher batcher() {
         return batcher;
     }
 
@@ -124,13 +124,13 @@ public final class MemberSession {
     }
 
     /** Rejects new appends. Earlier ones still complete. */
-    public void refuseMore(String why) {
+    public void rejectAppends(String why) {
         batcher.flush();
         rejectionMessage = why;
     }
 
     /** Accepts appends again. */
-    public void takeMore() {
+    public void acceptAppends() {
         rejectionMessage = null;
     }
 

@@ -54,7 +54,7 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> imple
     }
 
     /** Records the bytes reserved in the limiter. Call it before the append is shared with another thread. */
-    public final void holds(int bytes) {
+    public final void setReservedBytes(int bytes) {
         state = bytes << PHASE_BITS | QUEUED;
     }
 

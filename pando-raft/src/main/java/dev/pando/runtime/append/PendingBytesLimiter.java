@@ -21,7 +21,7 @@ public final class PendingBytesLimiter {
     }
 
     /** Reserves the bytes if they fit, or if the limiter is closed. */
-    public boolean take(int size) {
+    public boolean tryAcquire(int size) {
         while (true) {
             long pending = bytes.get();
             if (!fits(pending, size)) {

@@ -40,7 +40,7 @@ final class SessionOpener {
     void fromClient(Connection client, Packet.OpenSession open) {
         Session known = sessions.get(open.session());
         if (known != null) {
-            node.answer(client, new Packet.SessionOpened(open.requestId(), open.session(), known.openedIndex()));
+            node.respond(client, new Packet.SessionOpened(open.requestId(), open.session(), known.openedIndex()));
             return;
         }
         pending.put(open.session(), new Request(client, open.requestId()));
@@ -49,7 +49,7 @@ final class SessionOpener {
 
     void fromMember(Connection connection, MemberId sender, Packet.OpenSession open) {
         Consumer<Packet.Refusal> reject =
-                reason -> node.answer(connection, new Packet.Refused(open.requestId(), reason));
+                reason -> node.respond(connection, new Packet.Refused(open.requestId(), reason));
         MemberId owner = open.owner();
         if (owner != null && !owner.equals(sender)) {
             reject.accept(AppendAdmission.invalid("A member may open sessions only for itself and for its clients."));
@@ -59,7 +59,7 @@ final class SessionOpener {
     }
 
     void route(long session, @Nullable MemberId owner, long ttlMs) {
-        if (node.leads()) {
+        if (node.isLeader()) {
             admission.proposeSession(session, owner, ttlMs, reason -> reject(session, reason));
             return;
         }
@@ -67,7 +67,7 @@ final class SessionOpener {
         if (node.sendToLeader(new Packet.OpenSession(requestId, session, owner, ttlMs, true))) {
             forwarded.put(requestId, session);
         } else {
-            reject(session, node.refusals().noLeader());
+            reject(session, node.rejections().noLeader());
         }
     }
 
@@ -87,7 +87,7 @@ final class SessionOpener {
         }
         Request request = pending.remove(session);
         if (request != null) {
-            node.answer(request.client(), new Packet.Refused(request.id(), reason));
+            node.respond(request.client(), new Packet.Refused(request.id(), reason));
         }
     }
 
@@ -95,13 +95,13 @@ final class SessionOpener {
         forwarded.values().removeIf(id -> id == session);
         Request request = pending.remove(session);
         if (request != null) {
-            node.answer(request.client(), new Packet.SessionOpened(request.id(), session, index));
+            node.respond(request.client(), new Packet.SessionOpened(request.id(), session, index));
         }
     }
 
     void rejectAll(Packet.Refusal reason) {
         forwarded.clear();
-        pending.values().forEach(request -> node.answer(request.client(), new Packet.Refused(request.id(), reason)));
+        pending.values().forEach(request -> node.respond(request.client(), new Packet.Refused(request.id(), reason)));
         pending.clear();
     }
 

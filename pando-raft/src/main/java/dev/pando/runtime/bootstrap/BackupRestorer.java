@@ -71,7 +71,7 @@ public final class BackupRestorer {
                 batch = readBatch(reader);
             }
         }
-        store.write(List.of(new Ready.Persist(null, 0, List.of(alone(term, identity)), summary.lastIndex())));
+        store.write(List.of(new Ready.Persist(null, 0, List.of(singleMemberEntry(term, identity)), summary.lastIndex())));
         directory.save(identity.withState(Identity.State.ESTABLISHED));
     }
 
@@ -90,7 +90,7 @@ public final class BackupRestorer {
     }
 
     /** Builds a configuration entry with only the new member, in a term later than any in the backup. */
-    private LogEntry alone(HardState term, Identity identity) {
+    private LogEntry singleMemberEntry(HardState term, Identity identity) {
         Configuration alone = Configuration.of(new Server(identity.member(), identity.advertised()))
                 .atLevel(summary.level());
         return LogEntry.encode(

@@ -50,9 +50,9 @@ final class IdentityResolver {
                     + " its disk lost them. Replace this member by joining as a new member with an empty"
                     + " data directory.");
         }
-        boolean joinsAgain = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
+        boolean isRejoining = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
         return found.withAdvertised(advertised)
-                .withAdmission(joinsAgain ? admission(via, found.admission()) : found.admission());
+                .withAdmission(isRejoining ? admission(via, found.admission()) : found.admission());
     }
 
     private Identity createIdentity(DataDirectory directory, Intent intent, String advertised, List<String> via)
@@ -97,13 +97,13 @@ final class IdentityResolver {
      */
     static boolean isJoining(Identity identity, LogStore store) {
         StoredLog log = store.recoveredLog();
-        boolean wasThere = log.configurations().stream()
+        boolean wasAdmitted = log.configurations().stream()
                 .anyMatch(c -> c.configuration().isVoter(identity.member())
                         || (c.configuration().isReplica(identity.member()) && c.index() <= log.commitIndex()));
         return identity.state() == Identity.State.JOINING
                 || (identity.state() == Identity.State.ESTABLISHED
                         && !identity.admission().via().isEmpty()
-                        && !wasThere);
+                        && !wasAdmitted);
     }
 
     /** Returns the member's address in its latest configuration if it has since moved; otherwise null. */

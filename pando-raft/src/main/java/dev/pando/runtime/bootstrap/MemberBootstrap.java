@@ -105,7 +105,7 @@ public final class MemberBootstrap {
     public StartupRepair repair(String listen, List<String> via) {
         return releasingOnFailure(() -> {
             EventLoop loop = environment.loop(
-                    "pando-repair", failure -> log.say(Level.ERROR, failure, "The log repair failed."));
+                    "pando-repair", failure -> log.log(Level.ERROR, failure, "The log repair failed."));
             cleanup.push(loop::close);
             Path path = dataDir(() -> ListenAddresses.parse(listen).port());
             DataDirectory directory = open(path, Intent.RESUME, loop);
@@ -255,7 +255,7 @@ public final class MemberBootstrap {
                                                 resources.hints(),
                                                 resources.incarnation(),
                                                 config.electionTimeoutNanos())
-                                        .ask(begin, node::fail));
+                                        .start(begin, node::fail));
         return resumed ? participating : resources.voting();
     }
 }

@@ -35,24 +35,24 @@ public final class MemberLauncher {
     private MemberLauncher() {}
 
     /** Implements {@link RaftOptions#start}, {@link RaftOptions#join} and {@link RaftOptions#resume}. */
-    public static Member up(MemberBootstrap.Intent intent, RaftOptions options, String listen, List<String> via) {
+    public static Member start(MemberBootstrap.Intent intent, RaftOptions options, String listen, List<String> via) {
         if (intent == MemberBootstrap.Intent.JOIN && via.isEmpty()) {
             throw new JoinException("Joining a cluster requires the address of at least one member.");
         }
         try {
-            return up(intent, options, listen, startup -> startup.start(intent, listen, via));
+            return start(intent, options, listen, startup -> startup.start(intent, listen, via));
         } catch (InvalidDataException e) {
             if (!MemberBootstrap.isRepairable(e)) {
                 throw e;
             }
             repairLog(options, listen, via, e);
-            return up(intent, options, listen, startup -> startup.start(intent, listen, via));
+            return start(intent, options, listen, startup -> startup.start(intent, listen, via));
         }
     }
 
     /** Starts the first member of a new cluster from a backup. */
-    public static Member restored(RaftOptions options, String listen, BackupReader.Source backup) {
-        return up(MemberBootstrap.Intent.START, options, listen, startup -> startup.restore(listen, backup));
+    public static Member restore(RaftOptions options, String listen, BackupReader.Source backup) {
+        return start(MemberBootstrap.Intent.START, options, listen, startup -> startup.restore(listen, backup));
     }
 
     /** Repairs the member's log from the other members' copies, and waits until the repair is complete. */
@@ -78,7 +78,7 @@ public final class MemberLauncher {
                 steps = repair.steps();
             } while (!endsWithin(timeoutMs, repair) && repair.steps() > steps);
             Futures.await(
-                    repair.whole(),
+                    repair.completion(),
                     0,
                     () -> new InvalidDataException(what + repairTimeoutMessage(repair, timeoutMs)),
                     MemberLauncher::interrupted);
@@ -98,7 +98,7 @@ public final class MemberLauncher {
 
     /** Completes with true when the repair ends, successfully or not, and with false on timeout. */
     private static CompletableFuture<Boolean> endOf(StartupRepair repair, long timeoutMs) {
-        return repair.whole()
+        return repair.completion()
                 .handle((done, failure) -> true)
                 .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS);
     }
@@ -126,7 +126,7 @@ public final class MemberLauncher {
         return new SystemEnvironment(threads, disk, transport);
     }
 
-    private static Member up(
+    private static Member start(
             MemberBootstrap.Intent intent,
             RaftOptions options,
             String listen,
@@ -159,7 +159,7 @@ public final class MemberLauncher {
     private static void closeAfter(RaftException failure, LocalMember member) {
         boolean interrupted = Thread.interrupted();
         try {
-            member.closeAtOnce();
+            member.closeImmediately();
         } catch (RaftException notStopped) {
             failure.addSuppressed(notStopped);
         } finally {
@@ -177,7 +177,7 @@ public final class MemberLauncher {
                 timeoutMs,
                 () -> intent == MemberBootstrap.Intent.JOIN
                         ? new JoinException("The member was not admitted to the cluster within " + timeoutMs + " ms. "
-                                + started.member().joinComplaints()
+                                + started.member().lastJoinErrors()
                                 + " Join again with the same data directory to continue from the current progress.")
                         : new StartException("The member could not bootstrap its cluster within " + timeoutMs + " ms."),
                 e -> new JoinException("The thread was interrupted while the member was starting.", e));

@@ -54,7 +54,7 @@ record MemberShutdown(
         try {
             resources.store().close();
         } catch (IOException e) {
-            resources.log().say(Level.WARN, e, "The log in {} could not be closed cleanly.", directory.path());
+            resources.log().log(Level.WARN, e, "The log in {} could not be closed cleanly.", directory.path());
         } finally {
             DataDirectories.close(directory, resources.log());
         }

@@ -18,8 +18,8 @@ public interface CorruptionListener {
     void found(IOException failure, Runnable retry);
 
     /** Reports that another member needs the snapshot, which is corrupt. */
-    void isSnapshotWanted();
+    void onSnapshotRequested();
 
     /** Reports a new snapshot, so that repairs that wait for one continue. Called on the node's loop. */
-    void hasSnapshot();
+    void onNewSnapshot();
 }

@@ -13,7 +13,7 @@ public final class DataDirectories {
         try {
             directory.close();
         } catch (IOException e) {
-            log.say(Level.WARN, e, "The data directory {} could not be closed.", directory.path());
+            log.log(Level.WARN, e, "The data directory {} could not be closed.", directory.path());
         }
     }
 }

@@ -46,7 +46,7 @@ public final class IdentityStore {
      * Records the cluster id that a joining member received. Runs {@code then} on the node's loop once the id is
      * durable, or {@code onDiskFull} if the disk is full.
      */
-    public void becomePartOf(ClusterId cluster, Runnable then, Consumer<IOException> onDiskFull) {
+    public void setCluster(ClusterId cluster, Runnable then, Consumer<IOException> onDiskFull) {
         if (identity.cluster().equals(cluster)) {
             then.run();
         } else if (identity.cluster().equals(ClusterId.UNKNOWN)) {
@@ -79,11 +79,11 @@ public final class IdentityStore {
      * Records that the member has lost entries that it acknowledged, so that it never resumes with this data. A later
      * leader might not notice the loss.
      */
-    public void lacking() {
+    public void lostEntries() {
         save(
                 identity.withState(Identity.State.LACKING),
                 () -> {},
-                full -> log.say(
+                full -> log.log(
                         Level.ERROR,
                         null,
                         "Never resume the member in {}: it has lost entries that it acknowledged, and the disk was too"

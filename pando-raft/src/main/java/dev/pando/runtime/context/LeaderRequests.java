@@ -10,5 +10,5 @@ public interface LeaderRequests {
     void handle(Packet request, Consumer<Packet> reply);
 
     /** Sends a join request to another member, chosen by the turn, for when no leader can be reached directly. */
-    void joinThroughAnybody(Server server, int turn, Consumer<Packet> reply);
+    void joinThroughAnyMember(Server server, int turn, Consumer<Packet> reply);
 }

@@ -43,13 +43,13 @@ public interface NodeContext {
 
     // State
 
-    /** The Raft core, for reading only: events go through {@link #step}, {@link #ask} and {@link #propose}. */
+    /** The Raft core, for reading only: events go through {@link #step}, {@link #request} and {@link #propose}. */
     RaftCore core();
 
     /** The configuration in effect, which may be uncommitted. */
     Configuration configuration();
 
-    boolean leads();
+    boolean isLeader();
 
     long term();
 
@@ -64,7 +64,7 @@ public interface NodeContext {
     boolean isFarBehind();
 
     /** Whether the member is this leader, or has responded to it within the last election timeout. */
-    boolean mayBeThere(MemberId member);
+    boolean isResponsive(MemberId member);
 
     boolean isStopped();
 
@@ -76,7 +76,7 @@ public interface NodeContext {
     long nextRequestId();
 
     /** Steps the core with a request, which is built from a new request id. The outcome arrives later on the loop. */
-    void ask(LongFunction<Event> request, Consumer<Outcome> answer);
+    void request(LongFunction<Event> event, Consumer<Outcome> onOutcome);
 
     /** Appends to this leader's log. Returns the first entry's index, or 0 if the leader cannot accept entries now. */
     long propose(Proposal proposal);
@@ -87,7 +87,7 @@ public interface NodeContext {
     // Sending
 
     /** Sends a response over the connection that the request arrived on. */
-    void answer(Connection connection, Packet packet);
+    void respond(Connection connection, Packet packet);
 
     /** Returns false if no leader is known or connected. */
     boolean sendToLeader(Packet packet);
@@ -96,10 +96,10 @@ public interface NodeContext {
     boolean sendTo(MemberId member, Packet packet);
 
     /** Sends followers any delayed commit-index update, because a reader is about to wait for that index. */
-    void tellCommitted();
+    void flushCommitIndex();
 
     /** Builds rejections that name the current leader. */
-    Rejections refusals();
+    Rejections rejections();
 
     // Stopping
 

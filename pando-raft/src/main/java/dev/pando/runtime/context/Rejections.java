@@ -31,7 +31,7 @@ public final class Rejections {
     }
 
     /** Converts the failure of a command or query into a rejection. */
-    public static Packet.Refusal refusal(Throwable failure) {
+    public static Packet.Refusal of(Throwable failure) {
         Packet.Refusal.Code code = failure instanceof MachineHaltedException
                 ? Packet.Refusal.Code.HALTED
                 : failure instanceof RaftException ? Packet.Refusal.Code.CLOSED : Packet.Refusal.Code.INVALID;
@@ -39,7 +39,7 @@ public final class Rejections {
         return new Packet.Refusal(code, null, message == null ? failure.toString() : message);
     }
 
-    public Packet.Refusal refusal(Outcome.Refused refused) {
+    public Packet.Refusal of(Outcome.Refused refused) {
         Packet.Refusal.Code code =
                 switch (refused.reason()) {
                     case NOT_LEADER -> Packet.Refusal.Code.NOT_LEADER;

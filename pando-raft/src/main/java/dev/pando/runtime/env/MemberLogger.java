@@ -40,15 +40,15 @@ public final class MemberLogger implements Notices {
 
     @Override
     public void info(String message, @Nullable Object... arguments) {
-        say(Level.INFO, null, message, arguments);
+        log(Level.INFO, null, message, arguments);
     }
 
     @Override
     public void warn(String message, @Nullable Object... arguments) {
-        say(Level.WARN, null, message, arguments);
+        log(Level.WARN, null, message, arguments);
     }
 
-    public void say(Level level, @Nullable Throwable cause, String message, @Nullable Object... arguments) {
+    public void log(Level level, @Nullable Throwable cause, String message, @Nullable Object... arguments) {
         if (!LOG.isEnabledForLevel(level)) {
             return;
         }

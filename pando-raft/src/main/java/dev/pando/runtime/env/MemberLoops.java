@@ -54,7 +54,7 @@ public final class MemberLoops {
     public void callbackFailed(Throwable failure) {
         Owner caller = owner;
         if (caller != null) {
-            caller.log().say(Level.WARN, failure, "An application callback threw an exception.");
+            caller.log().log(Level.WARN, failure, "An application callback threw an exception.");
         }
     }
 

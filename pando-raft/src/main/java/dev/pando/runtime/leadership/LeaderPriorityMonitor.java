@@ -31,7 +31,7 @@ public final class LeaderPriorityMonitor {
     }
 
     public void tick() {
-        if (!node.leads()) {
+        if (!node.isLeader()) {
             ticks = 0;
             return;
         }
@@ -43,7 +43,7 @@ public final class LeaderPriorityMonitor {
         if (preferred != null) {
             ticks = 0;
             node.log().info("Transferring leadership to member {}, which has a higher priority.", preferred.brief());
-            node.ask(id -> new Event.Transfer(id, preferred), this::onOutcome);
+            node.request(id -> new Event.Transfer(id, preferred), this::onOutcome);
         }
     }
 

@@ -64,14 +64,14 @@ public final class LeadershipTransfers {
     public void handle(Packet.Transfer request, Consumer<Packet> reply) {
         MemberId leader = node.core().leader();
         if (leader == null) {
-            reply.accept(new Packet.Refused(request.requestId(), node.refusals().noLeader()));
+            reply.accept(new Packet.Refused(request.requestId(), node.rejections().noLeader()));
         } else if (pending.size() == MAX_PENDING) {
             reply.accept(rejected(
                     request, Packet.Refusal.Code.BUSY, "Too many leadership transfers are pending. Retry later."));
-        } else if (node.leads()) {
+        } else if (node.isLeader()) {
             begin(request, reply);
         } else if (request.forwarded()) {
-            reply.accept(new Packet.Refused(request.requestId(), node.refusals().notLeader()));
+            reply.accept(new Packet.Refused(request.requestId(), node.rejections().notLeader()));
         } else {
             forward(request, reply, leader);
         }
@@ -83,7 +83,7 @@ public final class LeadershipTransfers {
             return;
         }
         Pending transfer = add(request, reply, node.self(), DEADLINE_ELECTION_TIMEOUTS);
-        node.ask(id -> new Event.Transfer(id, request.target()), outcome -> {
+        node.request(id -> new Event.Transfer(id, request.target()), outcome -> {
             if (outcome instanceof Outcome.Transferring transferring) {
                 transfer.target = transferring.target();
             } else if (outcome instanceof Outcome.Refused refused) {
@@ -96,13 +96,13 @@ public final class LeadershipTransfers {
     private Packet.Refusal rejection(Outcome.Refused refused) {
         return refused.reason() == Outcome.Reason.UNREACHABLE
                 ? new Packet.Refusal(Packet.Refusal.Code.INVALID, null, refused.detail())
-                : node.refusals().refusal(refused);
+                : node.rejections().of(refused);
     }
 
     private void forward(Packet.Transfer request, Consumer<Packet> reply, MemberId leader) {
         long id = node.nextRequestId();
         if (!node.sendToLeader(new Packet.Transfer(id, request.target(), true))) {
-            reply.accept(new Packet.Refused(request.requestId(), node.refusals().noLeader()));
+            reply.accept(new Packet.Refused(request.requestId(), node.rejections().noLeader()));
             return;
         }
         add(request, reply, leader, DEADLINE_ELECTION_TIMEOUTS + 1).forwardedId = id;
@@ -116,7 +116,7 @@ public final class LeadershipTransfers {
     }
 
     /** Handles a response from the leader. Returns false if it belongs to no forwarded transfer. */
-    public boolean answered(Packet response) {
+    public boolean onResponse(Packet response) {
         if (response instanceof Packet.Transferred transferred) {
             Pending forwarded = findForwarded(transferred.requestId());
             if (forwarded != null) {
@@ -191,7 +191,7 @@ public final class LeadershipTransfers {
 
     /** Whether the Raft core has aborted the transfer and this member is still the leader. */
     private boolean isAborted(Pending transfer, MemberId target) {
-        return node.leads()
+        return node.isLeader()
                 && node.term() == transfer.term
                 && !target.equals(node.core().transferTarget());
     }

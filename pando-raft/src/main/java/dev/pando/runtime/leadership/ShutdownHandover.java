@@ -35,7 +35,7 @@ public final class ShutdownHandover {
     /** Stops the node, either immediately or after the transfer. */
     public void begin() {
         if (successor() != null) {
-            memberSession.refuseMore("The member is closing.");
+            memberSession.rejectAppends("The member is closing.");
         }
         proceed();
     }
@@ -62,7 +62,7 @@ public final class ShutdownHandover {
 
     /** Returns the connected voter with the longest log; null if there is none or this member is not the leader. */
     private @Nullable MemberId successor() {
-        return !node.leads()
+        return !node.isLeader()
                 ? null
                 : node.core().followers().stream()
                         .filter(follower ->

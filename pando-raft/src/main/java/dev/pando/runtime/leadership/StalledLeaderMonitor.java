@@ -53,17 +53,17 @@ public final class StalledLeaderMonitor {
             commitIndex = node.commitIndex();
             lastCommitNanos = now;
         }
-        if (!node.leads() || waitedNanos == 0 || startNanos != writeStartNanos) {
+        if (!node.isLeader() || waitedNanos == 0 || startNanos != writeStartNanos) {
             writeStartNanos = startNanos;
             lastIndexAtWriteStart = node.core().lastIndex();
             isLogged = false;
         }
         long timeoutNanos = node.config().electionTimeoutNanos();
-        isCommitStalled = node.leads()
+        isCommitStalled = node.isLeader()
                 && commitIndex < node.core().lastIndex()
                 && Math.min(waitedNanos, now - lastCommitNanos)
                         > timeoutNanos; // the followers had enough time to commit
-        if (node.leads()
+        if (node.isLeader()
                 && waitedNanos > timeoutNanos / 2
                 && areFollowersProgressing()
                 && now - nextAttemptNanos >= 0) {
@@ -88,11 +88,11 @@ public final class StalledLeaderMonitor {
         }
         boolean isFirst = !isLogged;
         isLogged = true;
-        node.ask(id -> new Event.Transfer(id, null), outcome -> onOutcome(outcome, isFirst));
+        node.request(id -> new Event.Transfer(id, null), outcome -> onOutcome(outcome, isFirst));
     }
 
     /** Whether commits are stalled because the followers can't form a quorum without this leader's disk. */
-    public boolean isNeeded() {
+    public boolean isCommitStalled() {
         return isCommitStalled;
     }
 

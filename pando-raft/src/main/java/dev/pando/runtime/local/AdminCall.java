@@ -39,7 +39,7 @@ final class AdminCall {
     CompletableFuture<Void> begin() {
         node.loop().execute(() -> {
             node.loop().schedule(timeoutNanos, this::timeOut);
-            ask();
+            submit();
         });
         return future;
     }
@@ -49,18 +49,18 @@ final class AdminCall {
         future.completeExceptionally(retryState.closedError("The member", cause));
     }
 
-    private void ask() {
+    private void submit() {
         if (!future.isDone() && !node.isStopped()) {
             isSubmitting = true;
-            requests.handle(retryState.nextAttempt(node.nextRequestId()), this::answered);
+            requests.handle(retryState.nextAttempt(node.nextRequestId()), this::onResponse);
             isSubmitting = false;
         }
     }
 
-    private void answered(Packet answer) {
-        if (answer instanceof Packet.Refused refused) {
+    private void onResponse(Packet response) {
+        if (response instanceof Packet.Refused refused) {
             retryUnless(retryState.onRejection(refused.refusal(), !isSubmitting));
-        } else if (answer instanceof Packet.Transferred transferred && transferred.leader() == null) {
+        } else if (response instanceof Packet.Transferred transferred && transferred.leader() == null) {
             retryUnless(retryState.onResponseLost("No member could report the outcome of the leadership transfer."));
         } else {
             callbacks.execute(() -> future.complete(null));
@@ -71,7 +71,7 @@ final class AdminCall {
         if (failure != null) {
             fail(failure);
         } else {
-            node.loop().schedule(node.config().electionTimeoutNanos() / 20, this::ask);
+            node.loop().schedule(node.config().electionTimeoutNanos() / 20, this::submit);
         }
     }
 

@@ -120,7 +120,7 @@ final class LocalClientSession implements ClientSession {
         @Override
         public CompletableFuture<R> submitAsync(C command) {
             byte[] encoded = type().commands().encode(command);
-            EntryTooLargeException tooLarge = member.refusalOf(encoded.length);
+            EntryTooLargeException tooLarge = member.checkSize(encoded.length);
             if (tooLarge != null) {
                 return CompletableFuture.failedFuture(
                         tooLarge); // the sequence number stays unused for the next command

@@ -132,7 +132,7 @@ public final class LocalLog implements Log {
     <T> CompletableFuture<T> submitAsync(PendingAppend<T> append) {
         byte[] payload = append.payload();
         check(payload);
-        if (limiter.take(held(payload.length))) {
+        if (limiter.tryAcquire(held(payload.length))) {
             enqueue(append);
         } else {
             append.fail(new OverloadedException(
@@ -188,7 +188,7 @@ public final class LocalLog implements Log {
 
     /** Blocks until the payload fits within the limit on pending bytes, and reserves that capacity. */
     private void awaitCapacity(int bytes, long deadlineNanos) {
-        while (!limiter.take(held(bytes))) {
+        while (!limiter.tryAcquire(held(bytes))) {
             try {
                 if (!limiter.await(held(bytes), deadlineNanos)) {
                     throw new NotDoneException(
@@ -206,8 +206,8 @@ public final class LocalLog implements Log {
 
     /** Adds the append to the next batch. Its capacity must already be reserved. */
     private void enqueue(PendingAppend<?> append) {
-        append.holds(held(append.payload().length));
-        if (!components.memberSession.gathering().add(append)) {
+        append.setReservedBytes(held(append.payload().length));
+        if (!components.memberSession.batcher().add(append)) {
             RaftException reason = Objects.requireNonNull(closed);
             append.fail(new ClosedException(reason.getMessage() + " The payload was not appended.", reason));
         }
@@ -252,7 +252,7 @@ public final class LocalLog implements Log {
             compacting = List.copyOf(compactions);
         }
         limiter.close();
-        List<PendingAppend<?>> unsent = components.memberSession.gathering().close();
+        List<PendingAppend<?>> unsent = components.memberSession.batcher().close();
         dispatcher
                 .loop()
                 .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
@@ -338,7 +338,7 @@ public final class LocalLog implements Log {
                 listener.end(cause);
             }
         });
-        listener.begin();
+        listener.grantInitialCredit();
         return listener;
     }
 

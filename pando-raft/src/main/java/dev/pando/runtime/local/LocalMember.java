@@ -72,7 +72,7 @@ public final class LocalMember implements Member {
         this.self = new Peer(node.self(), node.advertised());
         this.timeoutMs = node.config().joinTimeoutMs();
         this.closed = closed.copy(); // a copy, so that a caller who completes it does not affect the member
-        CompletableFuture<?> unused = closed.whenComplete((ended, cause) -> waiters.stopped());
+        CompletableFuture<?> unused = closed.whenComplete((ended, cause) -> waiters.failAll());
     }
 
     /** Fails pending and future appends and barriers. Called on the node's event loop when the node has stopped. */
@@ -130,7 +130,7 @@ public final class LocalMember implements Member {
 
     @Override
     public CompletableFuture<Void> skipAsync(long index) {
-        PendingCommand<String> operation = skipping(index);
+        PendingCommand<String> operation = skipCommand(index);
         return clusterStatus().thenCompose(status -> {
             boolean isLeaders = status.leader().equals(Optional.of(status.self()));
             if (!isLeaders) {
@@ -150,7 +150,7 @@ public final class LocalMember implements Member {
         });
     }
 
-    private PendingCommand<String> skipping(long index) {
+    private PendingCommand<String> skipCommand(long index) {
         StateMachineRunner runner = components.machines;
         if (runner == null) {
             throw new IllegalArgumentException("Member " + self + " has no state machines.");
@@ -169,8 +169,8 @@ public final class LocalMember implements Member {
         CompletableFuture<Status> future = new CompletableFuture<>();
         node.loop().execute(() -> {
             Packet.Status request = new Packet.Status(node.nextRequestId(), false);
-            components.requests.handle(request, answer -> {
-                Status result = answer instanceof Packet.StatusReply reply ? StatusPackets.status(reply) : status();
+            components.requests.handle(request, response -> {
+                Status result = response instanceof Packet.StatusReply reply ? StatusPackets.status(reply) : status();
                 callbacks.execute(() -> future.complete(result));
             });
         });
@@ -195,7 +195,7 @@ public final class LocalMember implements Member {
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
     @Nullable
-    EntryTooLargeException refusalOf(int bytes) {
+    EntryTooLargeException checkSize(int bytes) {
         return bytes <= node.config().maxEntryBytes()
                 ? null
                 : new EntryTooLargeException("A payload is " + bytes
@@ -207,7 +207,7 @@ public final class LocalMember implements Member {
     /** Submits an append in a client session and returns the outcome of each payload. */
     CompletableFuture<List<Object>> submit(ProxiedAppend append) {
         CompletableFuture<List<Object>> outcomes = append.result();
-        EntryTooLargeException tooLarge = refusalOf(append.largest());
+        EntryTooLargeException tooLarge = checkSize(append.largest());
         if (tooLarge != null) {
             return CompletableFuture.failedFuture(tooLarge);
         }
@@ -270,7 +270,7 @@ public final class LocalMember implements Member {
 
     @Override
     public void remove(MemberId member) {
-        awaitAnswer(removeAsync(member), timeoutMs);
+        awaitAdmin(removeAsync(member), timeoutMs);
     }
 
     @Override
@@ -280,48 +280,48 @@ public final class LocalMember implements Member {
                     + " can't remove itself with remove(). Call leave() instead, which transfers leadership,"
                     + " finishes the member's appends and closes it."));
         }
-        return ask(AdminOperation.removal(member), timeoutMs);
+        return runAdmin(AdminOperation.removal(member), timeoutMs);
     }
 
     @Override
     public void reconfigure(Reconfiguration wanted) {
-        awaitAnswer(reconfigureAsync(wanted), timeoutMs);
+        awaitAdmin(reconfigureAsync(wanted), timeoutMs);
     }
 
     @Override
     public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
-        return ask(AdminOperation.reconfiguration(Objects.requireNonNull(wanted)), timeoutMs);
+        return runAdmin(AdminOperation.reconfiguration(Objects.requireNonNull(wanted)), timeoutMs);
     }
 
     @Override
     public void transferLeadership() {
-        awaitAnswer(transferLeadershipAsync(), transferTimeoutMs());
+        awaitAdmin(transferLeadershipAsync(), transferTimeoutMs());
     }
 
     @Override
     public void transferLeadership(MemberId target) {
-        awaitAnswer(transferLeadershipAsync(target), transferTimeoutMs());
+        awaitAdmin(transferLeadershipAsync(target), transferTimeoutMs());
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync() {
-        return ask(AdminOperation.transfer(null), transferTimeoutMs());
+        return runAdmin(AdminOperation.transfer(null), transferTimeoutMs());
     }
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
-        return ask(AdminOperation.transfer(Objects.requireNonNull(target)), transferTimeoutMs());
+        return runAdmin(AdminOperation.transfer(Objects.requireNonNull(target)), transferTimeoutMs());
     }
 
     private long transferTimeoutMs() {
         return (long) TRANSFER_ELECTION_TIMEOUTS * node.config().electionTimeoutMs();
     }
 
-    private CompletableFuture<Void> ask(AdminOperation operation, long limitMs) {
+    private CompletableFuture<Void> runAdmin(AdminOperation operation, long limitMs) {
         AdminCall call = new AdminCall(node, components.requests, callbacks, operation, limitMs);
-        CompletableFuture<Void> answer = call.begin();
-        waiters.add(answer, () -> call.memberStopped(stopCause()));
-        return answer;
+        CompletableFuture<Void> response = call.begin();
+        waiters.add(response, () -> call.memberStopped(stopCause()));
+        return response;
     }
 
     /** Returns the failure that stopped the member; null if it is running or was closed normally. */
@@ -330,9 +330,9 @@ public final class LocalMember implements Member {
     }
 
     /** Waits for an admin operation. The operation times out by itself unless this member's event loop is stalled. */
-    private static void awaitAnswer(CompletableFuture<Void> answer, long limitMs) {
+    private static void awaitAdmin(CompletableFuture<Void> response, long limitMs) {
         Futures.await(
-                answer,
+                response,
                 2 * limitMs,
                 () -> new OutcomeUnknownException(
                         "This member did not respond in time. The operation may have taken effect or may"
@@ -356,13 +356,13 @@ public final class LocalMember implements Member {
     }
 
     /** Stops the member without leaving the cluster or transferring leadership. */
-    public void closeAtOnce() {
+    public void closeImmediately() {
         node.loop().execute(() -> node.stop(null));
         await(closed.handle((done, cause) -> null), timeoutMs, "The member did not stop in time.");
     }
 
     /** Describes the errors from the addresses that this member tried to join through. */
-    public String joinComplaints() {
+    public String lastJoinErrors() {
         return components.lifecycle.lastJoinErrors();
     }
 

@@ -67,7 +67,7 @@ final class LocalSnapshot implements Snapshot {
         try {
             SnapshotCodec.Input content = new SnapshotCodec.Input(reader);
             SessionTable unused = content.sessions();
-            if (content.isOfMachines()) {
+            if (content.hasStateMachines()) {
                 throw new IllegalStateException(
                         "The snapshot holds state machine data, which only the state machines can read.");
             }

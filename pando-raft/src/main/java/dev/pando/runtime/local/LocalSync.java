@@ -102,13 +102,13 @@ public final class LocalSync implements Sync {
             batch.add(barrier);
         }
         if (isFirst) {
-            node.loop().execute(() -> ask(leaseSuffices));
+            node.loop().execute(() -> requestReadIndex(leaseSuffices));
         }
         return barrier;
     }
 
     /** Sends one request for all barriers queued so far. Runs on the node's event loop. */
-    private void ask(boolean leaseSuffices) {
+    private void requestReadIndex(boolean leaseSuffices) {
         List<CompletableFuture<Long>> batch;
         synchronized (lock) {
             batch = queued.remove(leaseSuffices);
@@ -117,23 +117,23 @@ public final class LocalSync implements Sync {
             }
             inFlight.add(batch);
         }
-        ask(batch, leaseSuffices);
+        requestReadIndex(batch, leaseSuffices);
     }
 
     /** Retries until a leader responds or no caller is waiting any more. */
-    private void ask(List<CompletableFuture<Long>> batch, boolean leaseSuffices) {
+    private void requestReadIndex(List<CompletableFuture<Long>> batch, boolean leaseSuffices) {
         if (batch.stream().allMatch(CompletableFuture::isDone)) {
             forget(batch);
             return;
         }
-        requests.handle(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), answer -> {
-            if (answer instanceof Packet.ReadIndexReply reply) {
+        requests.handle(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), response -> {
+            if (response instanceof Packet.ReadIndexReply reply) {
                 callbacks.execute(() -> {
                     batch.forEach(barrier -> barrier.complete(reply.index()));
                     forget(batch);
                 });
             } else {
-                node.loop().schedule(node.config().electionTimeoutNanos() / 20, () -> ask(batch, leaseSuffices));
+                node.loop().schedule(node.config().electionTimeoutNanos() / 20, () -> requestReadIndex(batch, leaseSuffices));
             }
         });
     }

@@ -33,7 +33,7 @@ public final class Applier {
     private boolean reading;
 
     /** Whether applying is suspended for a snapshot install. */
-    private boolean held;
+    private boolean suspended;
 
     /**
      * @param durable the index up to which the core's log is on disk; above it, the disk may hold entries that are
@@ -62,7 +62,7 @@ public final class Applier {
     /** Advances the commit index. {@code entries} are the last committed entries, and may be empty. */
     public void advance(long commitIndex, List<LogEntry> entries) {
         committed = Math.max(committed, commitIndex);
-        if (!reading && !held && !entries.isEmpty() && entries.get(0).index() <= applied + 1) {
+        if (!reading && !suspended && !entries.isEmpty() && entries.get(0).index() <= applied + 1) {
             take(entries);
         }
         readAhead();
@@ -72,7 +72,7 @@ public final class Applier {
     public void readAhead() {
         // Committed entries may not be durable on this member yet.
         long to = Math.min(committed, durable.getAsLong());
-        if (reading || held || applied >= to) {
+        if (reading || suspended || applied >= to) {
             return;
         }
         reading = true;
@@ -89,20 +89,20 @@ public final class Applier {
 
     private void read(List<LogEntry> entries) {
         reading = false;
-        if (!held && !entries.isEmpty()) { // entries read during a snapshot install are dropped
+        if (!suspended && !entries.isEmpty()) { // entries read during a snapshot install are dropped
             take(entries);
         }
         readAhead();
     }
 
-    /** Suspends applying for a snapshot install, until {@link #goOnAfter}. */
-    public void hold() {
-        held = true;
+    /** Suspends applying for a snapshot install, until {@link #resumeAfter}. */
+    public void suspend() {
+        suspended = true;
     }
 
     /** Resumes applying after the index that a snapshot covers. */
-    public void goOnAfter(long index) {
-        held = false;
+    public void resumeAfter(long index) {
+        suspended = false;
         applied = Math.max(applied, index);
         committed = Math.max(committed, index);
         readAhead();

@@ -50,7 +50,7 @@ public final class AsyncLogWriter {
     /** Work that waits for disk space, ahead of {@link #waiting}. Its terms and votes are already durable. */
     private final ArrayDeque<Work> held = new ArrayDeque<>();
 
-    private final DiskFullBackoff space = DiskFullBackoff.askedOften();
+    private final DiskFullBackoff space = DiskFullBackoff.fixed();
     private long backlogBytes;
     private boolean writing;
 
@@ -96,17 +96,17 @@ public final class AsyncLogWriter {
             all.add(this);
             HardState vote = null;
             HardState latest = null;
-            List<Message> said = new ArrayList<>();
+            List<Message> messages = new ArrayList<>();
             for (Work work : all) {
-                said.addAll(work.messages());
+                messages.addAll(work.messages());
                 latest = later(latest, work.hardState());
-                Ready.Persist asked = work.persist();
-                vote = later(vote, asked == null ? null : asked.hardState());
+                Ready.Persist requested = work.persist();
+                vote = later(vote, requested == null ? null : requested.hardState());
             }
             Ready.Persist last = Objects.requireNonNull(persist);
             Ready.Persist both =
                     new Ready.Persist(vote, last.restart(), last.truncateFrom(), last.entries(), last.commitIndex());
-            return new Work(both, latest, said, bytes);
+            return new Work(both, latest, messages, bytes);
         }
 
         private static @Nullable HardState later(@Nullable HardState before, @Nullable HardState now) {
@@ -158,7 +158,7 @@ public final class AsyncLogWriter {
         Work work = Work.of(persist, messages);
         backlogBytes += work.bytes();
         waiting.add(work);
-        if (space.isLacking()) {
+        if (space.isFull()) {
             dropReplaced();
         }
         writeNext();
@@ -171,7 +171,7 @@ public final class AsyncLogWriter {
 
     /** How long the current write has waited for the disk or for disk space; 0 if none is waiting. */
     public long waitingNanos() {
-        return writing || space.isLacking() ? node.nanoTime() - sinceNanos : 0;
+        return writing || space.isFull() ? node.nanoTime() - sinceNanos : 0;
     }
 
     /** When the current write started, or the last one if none is in flight. */
@@ -181,11 +181,11 @@ public final class AsyncLogWriter {
 
     /** The failure of the write that needs disk space; null if the disk is not full. */
     public @Nullable StorageFullException diskFull() {
-        return space.lack();
+        return space.failure();
     }
 
     public void tick() {
-        if (space.isLacking()) {
+        if (space.isFull()) {
             writeNext();
         } else if (!isSettled && !writing && !failed && node.nanoTime() - sinceNanos > IDLE_NANOS) {
             isSettled = true;
@@ -203,7 +203,7 @@ public final class AsyncLogWriter {
 
     /** Retries a blocked write now, because files were deleted. */
     public void spaceFreed() {
-        space.made();
+        space.allowImmediateRetry();
         tick();
     }
 
@@ -219,13 +219,13 @@ public final class AsyncLogWriter {
         if (writing || failed || (waiting.isEmpty() && held.isEmpty())) {
             return null;
         }
-        if (space.isLacking() && !space.mayBeThere(node.nanoTime())) {
+        if (space.isFull() && !space.isRetryDue(node.nanoTime())) {
             return nextVote();
         }
         List<Work> batch = new ArrayList<>();
         List<Ready.Persist> persists = new ArrayList<>();
         long bytes = 0;
-        long maxBytes = space.isLacking() ? Math.min(space.bytesToTry(), MAX_WRITE_BYTES) : MAX_WRITE_BYTES;
+        long maxBytes = space.isFull() ? Math.min(space.bytesToTry(), MAX_WRITE_BYTES) : MAX_WRITE_BYTES;
         while (!(held.isEmpty() && waiting.isEmpty()) && (batch.isEmpty() || bytes < maxBytes)) {
             Work work = held.isEmpty() ? waiting.remove() : held.remove();
             batch.add(work);
@@ -241,7 +241,7 @@ public final class AsyncLogWriter {
         }
         writing = true;
         isSettled = false;
-        if (!space.isLacking()) {
+        if (!space.isFull()) {
             sinceNanos = node.nanoTime();
         }
         return () -> write(batch, persists);
@@ -269,10 +269,10 @@ public final class AsyncLogWriter {
     }
 
     private void writeVote(HardState vote, List<Message> messages) {
-        List<Ready.Persist> alone = List.of(new Ready.Persist(vote, 0, List.of(), 0));
+        List<Ready.Persist> voteOnly = List.of(new Ready.Persist(vote, 0, List.of(), 0));
         try {
-            store.write(alone);
-            onWritten.accept(alone);
+            store.write(voteOnly);
+            onWritten.accept(voteOnly);
             node.execute(() -> {
                 writing = false;
                 onPersisted.accept(new Event.Voted(vote));
@@ -305,7 +305,7 @@ public final class AsyncLogWriter {
     /** Requeues a batch that failed on a full disk. None of it was written. */
     private void onDiskFull(StorageFullException cause, List<Work> batch) {
         writing = false;
-        space.lacks(cause, Math.min(backlogBytes, MAX_WRITE_BYTES), node.nanoTime());
+        space.recordFailure(cause, Math.min(backlogBytes, MAX_WRITE_BYTES), node.nanoTime());
         List<Work> all = new ArrayList<>(batch);
         all.addAll(held);
         all.addAll(waiting);
@@ -342,9 +342,9 @@ public final class AsyncLogWriter {
     private void written(List<Work> batch, List<Ready.Persist> persists) {
         writing = false;
         if (held.isEmpty() && waiting.isEmpty()) {
-            space.isThere();
-        } else if (space.isLacking()) {
-            space.took(bytesOf(batch), node.nanoTime());
+            space.recordSpaceAvailable();
+        } else if (space.isFull()) {
+            space.recordSuccess(bytesOf(batch), node.nanoTime());
         }
         batch.forEach(this::done);
         long lastIndex = 0;
@@ -365,10 +365,10 @@ public final class AsyncLogWriter {
         Runnable next = nextWrite();
         Event.Persisted event = new Event.Persisted(hardState, lastIndex, lastTerm);
         if (next != null) {
-            node.execute(() -> actUpon(event, batch)); // queued first: the next write may finish at once
+            node.execute(() -> report(event, batch)); // queued first: the next write may finish at once
             writer.execute(next);
         } else {
-            actUpon(event, batch);
+            report(event, batch);
         }
     }
 
@@ -383,7 +383,7 @@ public final class AsyncLogWriter {
         }
     }
 
-    private void actUpon(Event.Persisted event, List<Work> batch) {
+    private void report(Event.Persisted event, List<Work> batch) {
         onPersisted.accept(event);
         batch.forEach(work -> work.messages().forEach(send));
     }

@@ -10,83 +10,83 @@ public final class DiskFullBackoff {
     private static final long FIRST_BACKOFF_NANOS = 250_000_000;
 
     private final long maxBackoffNanos;
-    private @Nullable StorageFullException lack;
+    private @Nullable StorageFullException failure;
     private long backoffNanos;
     private long retryAtNanos;
 
     /** How many bytes must be written successfully before the disk no longer counts as full. */
-    private long refusedBytes;
+    private long requiredBytes;
 
     /** Bytes written successfully since the last failure. */
-    private long takenBytes;
+    private long writtenBytes;
 
     private DiskFullBackoff(long maxBackoffNanos) {
         this.maxBackoffNanos = maxBackoffNanos;
     }
 
     /** Retries at a short, fixed interval, for attempts that cost nothing while the disk is full. */
-    static DiskFullBackoff askedOften() {
+    static DiskFullBackoff fixed() {
         return new DiskFullBackoff(FIRST_BACKOFF_NANOS);
     }
 
     /** Retries with exponential back-off, for attempts that briefly use up the remaining space. */
-    public static DiskFullBackoff askedSeldom() {
+    public static DiskFullBackoff exponential() {
         return new DiskFullBackoff(32 * FIRST_BACKOFF_NANOS);
     }
 
     /** Records a failure on a full disk. */
-    public void lacks(StorageFullException cause, long nowNanos) {
-        lacks(cause, 0, nowNanos);
+    public void recordFailure(StorageFullException cause, long nowNanos) {
+        recordFailure(cause, 0, nowNanos);
     }
 
     /** Records that a write of this many bytes failed on a full disk. */
-    void lacks(StorageFullException cause, long bytes, long nowNanos) {
-        boolean isNew = lack == null || backoffNanos == 0;
+    void recordFailure(StorageFullException cause, long bytes, long nowNanos) {
+        boolean isNew = failure == null || backoffNanos == 0;
         backoffNanos = isNew ? FIRST_BACKOFF_NANOS : Math.min(maxBackoffNanos, 2 * backoffNanos);
         retryAtNanos = nowNanos + backoffNanos;
-        refusedBytes = lack == null ? bytes : Math.max(refusedBytes, bytes);
-        takenBytes = 0;
-        lack = cause;
+        requiredBytes = failure == null ? bytes : Math.max(requiredBytes, bytes);
+        writtenBytes = 0;
+        failure = cause;
     }
 
     /**
      * Records a successful write, which may only have used the rest of a preallocated file. The next write may be tried
      * at once.
      */
-    void took(long bytes, long nowNanos) {
-        takenBytes += bytes;
+    void recordSuccess(long bytes, long nowNanos) {
+        writtenBytes += bytes;
         retryAtNanos = nowNanos;
-        if (takenBytes >= refusedBytes) {
-            isThere();
+        if (writtenBytes >= requiredBytes) {
+            recordSpaceAvailable();
         }
     }
 
     /** How many bytes to try next: few at first, then as many as have succeeded so far, so that the amount doubles. */
     long bytesToTry() {
-        return Math.max(1, takenBytes);
+        return Math.max(1, writtenBytes);
     }
 
     /** Records that the disk has space. */
-    public void isThere() {
-        lack = null;
+    public void recordSpaceAvailable() {
+        failure = null;
     }
 
     /** Allows an immediate retry because files were deleted. */
-    void made() {
+    void allowImmediateRetry() {
         backoffNanos = 0;
     }
 
-    public boolean isLacking() {
-        return lack != null;
+    public boolean isFull() {
+        return failure != null;
     }
 
     /** The last failure; null if the disk is not full. */
-    @Nullable StorageFullException lack() {
-        return lack;
+    @Nullable StorageFullException failure() {
+        return failure;
     }
 
     /** Whether a retry is due. */
-    public boolean mayBeThere(long nowNanos) {
+    public boolean isRetryDue(long nowNanos) {
         return backoffNanos == 0 || nowNanos - retryAtNanos >= 0;
     }
 }

@@ -32,7 +32,7 @@ public final class EntryDispatcher {
     private final EventLoop loop;
     private final LogStore store;
     private final BiConsumer<IOException, Runnable> onFailure;
-    private final Consumer<Throwable> onBrokenListener;
+    private final Consumer<Throwable> onListenerFailure;
     private final AtomicLong queuedBytes = new AtomicLong();
 
     /** The number of listeners, including those whose registration is still queued. */
@@ -65,14 +65,14 @@ public final class EntryDispatcher {
 
     /**
      * @param onFailure receives a failed read, and either runs its retry later or ends all feeds
-     * @param onBrokenListener receives an exception from one listener's code; other listeners are not affected
+     * @param onListenerFailure receives an exception from one listener's code; other listeners are not affected
      */
     public EntryDispatcher(
             EventLoop loop,
             LogStore store,
             BiConsumer<IOException, Runnable> onFailure,
-            Consumer<Throwable> onBrokenListener) {
-        this.onBrokenListener = onBrokenListener;
+            Consumer<Throwable> onListenerFailure) {
+        this.onListenerFailure = onListenerFailure;
         this.loop = loop;
         this.store = store;
         this.onFailure = onFailure;
@@ -98,16 +98,16 @@ public final class EntryDispatcher {
         queuedBytes.addAndGet(bytes);
         loop.execute(() -> {
             queuedBytes.addAndGet(-bytes);
-            handOut(entries, bytes);
+            deliverToFeeds(entries, bytes);
             advance(last, durableIndex);
         });
     }
 
     /** Delivers to listeners that are caught up and have credit. Caches the entries only if another listener lags. */
-    private void handOut(List<LogEntry> entries, long bytes) {
+    private void deliverToFeeds(List<LogEntry> entries, long bytes) {
         boolean isKept = false;
         for (Feed feed : List.copyOf(feeds)) {
-            isKept |= !feed.takes(entries, bytes);
+            isKept |= !feed.tryDeliver(entries, bytes);
         }
         if (isKept) {
             recent.add(entries);
@@ -172,7 +172,7 @@ public final class EntryDispatcher {
         try {
             toSink.run();
         } catch (RuntimeException e) {
-            onBrokenListener.accept(e);
+            onListenerFailure.accept(e);
         }
     }
 
@@ -266,17 +266,17 @@ public final class EntryDispatcher {
         /**
          * Delivers the entries if they are exactly the next ones that the listener needs, and returns whether it did.
          */
-        private boolean takes(List<LogEntry> entries, long bytes) {
+        private boolean tryDeliver(List<LogEntry> entries, long bytes) {
             boolean isNext = entries.get(0).index() == next
                     && entries.get(entries.size() - 1).index() <= lastIndex;
             if (pumping || !isNext || credit <= 0 || next <= store.baseIndex()) {
                 return false;
             }
-            guarded(() -> hand(entries, bytes));
+            guarded(() -> deliver(entries, bytes));
             return true;
         }
 
-        private void hand(List<LogEntry> entries, long bytes) {
+        private void deliver(List<LogEntry> entries, long bytes) {
             next += entries.size();
             credit -= bytes;
             sink.accept(entries);
@@ -300,7 +300,7 @@ public final class EntryDispatcher {
             }
             int count = (int) Math.min(entries.size(), lastIndex - next + 1);
             List<LogEntry> wanted = Entries.of(entries).subList(0, count);
-            hand(wanted, Entries.bytesOf(wanted));
+            deliver(wanted, Entries.bytesOf(wanted));
             if (next > lastIndex || (credit > 0 && next <= applied)) {
                 // Deliver one chunk per task, so that a lagging listener does not hold up the others.
                 pumping = true;

@@ -36,16 +36,16 @@ public final class TailServer {
 
     public void begin(Connection connection, Packet.Tail tail) {
         Map<Long, Tailing> own = tails.computeIfAbsent(connection, c -> new TreeMap<>());
-        String trouble = own.size() >= MAX_PER_CONNECTION || own.containsKey(tail.requestId())
+        String problem = own.size() >= MAX_PER_CONNECTION || own.containsKey(tail.requestId())
                 ? "A connection may have at most " + MAX_PER_CONNECTION + " tails, each with its own request id."
                 : tail.fromIndex() < 1 || tail.creditBytes() < 0
                         ? "The log begins at index 1, not " + tail.fromIndex() + "."
                         : null;
-        if (trouble != null) {
+        if (problem != null) {
             connection.send(
                     node.group(),
                     new Packet.Refused(
-                            tail.requestId(), new Packet.Refusal(Packet.Refusal.Code.INVALID, null, trouble)));
+                            tail.requestId(), new Packet.Refusal(Packet.Refusal.Code.INVALID, null, problem)));
             return;
         }
         Tailing tailing = new Tailing(connection, tail);
@@ -53,7 +53,7 @@ public final class TailServer {
         if (tail.follow()) {
             tailing.begin(Long.MAX_VALUE);
         } else {
-            askForEnd(tailing, ATTEMPTS);
+            requestEndIndex(tailing, ATTEMPTS);
         }
     }
 
@@ -61,9 +61,9 @@ public final class TailServer {
      * Ends the tail at the read index, so that the client gets everything committed before its request even if this
      * member lags. If no leader responds, the tail ends at this member's applied index.
      */
-    private void askForEnd(Tailing tailing, int attempts) {
-        leaderRequests.handle(new Packet.ReadIndex(node.nextRequestId(), false, false), answer -> {
-            if (answer instanceof Packet.ReadIndexReply reply) {
+    private void requestEndIndex(Tailing tailing, int attempts) {
+        leaderRequests.handle(new Packet.ReadIndex(node.nextRequestId(), false, false), response -> {
+            if (response instanceof Packet.ReadIndexReply reply) {
                 tailing.begin(reply.index());
             } else if (attempts == 0 || node.isStopped()) {
                 tailing.begin(node.appliedIndex());
@@ -71,7 +71,7 @@ public final class TailServer {
                 node.loop()
                         .schedule(
                                 node.config().electionTimeoutNanos() / ATTEMPTS,
-                                () -> askForEnd(tailing, attempts - 1));
+                                () -> requestEndIndex(tailing, attempts - 1));
             }
         });
     }

@@ -51,7 +51,7 @@ public final class AddressUpdater {
                     new Packet.Join(node.nextRequestId(), self, false, null, highestLevel, false), this::onResponse);
         } else {
             // The leader may have moved too, so that neither can reach the other. Other members know its address.
-            leaderRequests.joinThroughAnybody(self, attempts / 2, this::onResponse);
+            leaderRequests.joinThroughAnyMember(self, attempts / 2, this::onResponse);
         }
     }
 

@@ -114,7 +114,7 @@ public final class ConfigChangeQueue {
         completeCommitted();
         PendingChange first = waiting.peek();
         boolean mayRetry = !deferred || node.commitIndex() > deferredAtCommitIndex;
-        if (first != null && appendedIndex == 0 && !submitted && mayRetry && node.leads()) {
+        if (first != null && appendedIndex == 0 && !submitted && mayRetry && node.isLeader()) {
             submit(first);
         }
     }
@@ -153,7 +153,7 @@ public final class ConfigChangeQueue {
         waiting.clear();
         submitted = false;
         appendedIndex = 0;
-        lost.forEach(pending -> pending.reject(node.refusals().noLeader()));
+        lost.forEach(pending -> pending.reject(node.rejections().noLeader()));
     }
 
     private void add(PendingChange pending) {
@@ -186,12 +186,12 @@ public final class ConfigChangeQueue {
         }
         submitted = true;
         deferred = false;
-        node.ask(id -> new Event.Reconfigure(id, pending.change()), outcome -> onOutcome(pending, outcome));
+        node.request(id -> new Event.Reconfigure(id, pending.change()), outcome -> onOutcome(pending, outcome));
     }
 
     /** Checks the conditions for joining that the Raft core does not check. Returns the rejection, or null. */
     private Packet.@Nullable Refusal checkJoin(Packet.Join join) {
-        int level = levels.now();
+        int level = levels.current();
         if (join.highestLevel() < level) { // the member that it contacted may not know the current level
             boolean isFinal = join.highestLevel() < levels.committed();
             return new Packet.Refusal(
@@ -245,7 +245,7 @@ public final class ConfigChangeQueue {
                                 + moved.id().brief()
                                 + " at its previous address. A data directory must not be used twice or copied."));
             } else {
-                node.ask(id -> new Event.Readdress(id, moved), outcome -> onOutcome(pending, outcome));
+                node.request(id -> new Event.Readdress(id, moved), outcome -> onOutcome(pending, outcome));
             }
         });
     }
@@ -261,7 +261,7 @@ public final class ConfigChangeQueue {
 
     /** Returns why the member cannot be replaced, or null if it can be or already has been. */
     private Packet.@Nullable Refusal checkReplaceable(MemberId replaced) {
-        if (node.mayBeThere(replaced)) {
+        if (node.isResponsive(replaced)) {
             return busy("Cannot replace member " + replaced.brief() + ": it is still responding, and only a lost member"
                     + " can be replaced. Check the member id, or have that member leave and then join"
                     + " without replacing it.");
@@ -291,7 +291,7 @@ public final class ConfigChangeQueue {
             proceed();
         } else if (outcome instanceof Outcome.Refused refused
                 && (!isTransient(refused.reason()) || hasCatchUpTimedOut(refused.reason()))) {
-            rejectFirst(pending, node.refusals().refusal(refused));
+            rejectFirst(pending, node.rejections().of(refused));
         } else {
             deferred = true;
             deferredAtCommitIndex = node.commitIndex();

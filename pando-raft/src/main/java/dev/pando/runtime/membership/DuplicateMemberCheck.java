@@ -34,7 +34,7 @@ public final class DuplicateMemberCheck {
     private int pendingHints;
 
     /**
-     * Creates a check; {@link #ask} starts it.
+     * Creates a check; {@link #start} starts it.
      *
      * @param address the member's previous address
      * @param hints addresses at which members of this cluster, and of no other, are expected
@@ -62,7 +62,7 @@ public final class DuplicateMemberCheck {
      * @param onSuccess called if the member may take part in the cluster
      * @param onConflict called if another process is running as this member, or a hint address belongs to another cluster
      */
-    public void ask(Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
+    public void start(Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
         attempts++;
         new AddressProbe(
                 loop,
@@ -80,7 +80,7 @@ public final class DuplicateMemberCheck {
         if (responder != null && responder != incarnation) {
             onConflict.accept(duplicateMember());
         } else if (probe.isOnlyStarting() && attempts < ATTEMPTS) {
-            loop.schedule(electionTimeoutNanos / ATTEMPTS, () -> ask(onSuccess, onConflict));
+            loop.schedule(electionTimeoutNanos / ATTEMPTS, () -> start(onSuccess, onConflict));
         } else {
             probeHints(onSuccess, onConflict);
         }

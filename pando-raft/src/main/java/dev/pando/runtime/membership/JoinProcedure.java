@@ -160,7 +160,7 @@ final class JoinProcedure {
             // Record the cluster id before sending the request, so that the leader's connection is accepted.
             resources
                     .identity()
-                    .becomePartOf(
+                    .setCluster(
                             welcome.cluster(),
                             () -> sendJoin(opened),
                             full -> fail(String.valueOf(full.getMessage()), null));

@@ -85,9 +85,9 @@ final class LeaveProcedure {
                     "The last voter cannot leave its cluster, because the log would be lost. Stop it instead."));
             return;
         }
-        if (node.leads() && transferTicksLeft > 0) {
+        if (node.isLeader() && transferTicksLeft > 0) {
             if (transferTicksLeft-- % node.config().electionTicks() == 0) {
-                node.ask(id -> new Event.Transfer(id, null), outcome -> {});
+                node.request(id -> new Event.Transfer(id, null), outcome -> {});
             }
             return;
         }

@@ -158,7 +158,7 @@ public final class MembershipLifecycle {
                 node, this, memberSession, leaderRequests, resources.config().joinTimeoutMs() / node.config().core().tickMs());
         leaving = procedure;
         hasAskedToLeave = false;
-        memberSession.refuseMore("The member is leaving its cluster.");
+        memberSession.rejectAppends("The member is leaving its cluster.");
         procedure.proceed();
         return procedure.future();
     }
@@ -180,7 +180,7 @@ public final class MembershipLifecycle {
 
     void leaveFailed(LeaveProcedure failed, RaftException cause) {
         leaving = null;
-        memberSession.takeMore();
+        memberSession.acceptAppends();
         resources.loops().callbacks.execute(() -> failed.future().completeExceptionally(cause));
     }
 

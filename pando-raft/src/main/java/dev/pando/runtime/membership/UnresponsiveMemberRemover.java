@@ -49,7 +49,7 @@ public final class UnresponsiveMemberRemover {
 
     public void tick() {
         currentTick++;
-        if (!node.leads()) {
+        if (!node.isLeader()) {
             learners.clear();
             return;
         }

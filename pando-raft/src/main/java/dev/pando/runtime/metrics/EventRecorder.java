@@ -15,8 +15,8 @@ public interface EventRecorder {
     /** Creates a recorder for the member with this abbreviated id. */
     static EventRecorder of(String member, long group) {
         // Only JfrEventRecorder refers to jdk.jfr, and it is not loaded if the module is missing.
-        boolean isThere = ModuleLayer.boot().findModule("jdk.jfr").isPresent();
-        return isThere ? new JfrEventRecorder(member, group) : NONE;
+        boolean isAvailable = ModuleLayer.boot().findModule("jdk.jfr").isPresent();
+        return isAvailable ? new JfrEventRecorder(member, group) : NONE;
     }
 
     /** Starts timing a log write. Returns null if no recording is running. */

@@ -10,26 +10,26 @@ import org.jspecify.annotations.Nullable;
 final class FullDiskMonitor {
     private final NodeContext node;
     private final NodeMonitor monitor;
-    private final LogThrottle reminder;
+    private final LogThrottle throttle;
     private boolean wasFull;
 
     FullDiskMonitor(NodeContext node, NodeMonitor monitor) {
         this.node = node;
         this.monitor = monitor;
-        this.reminder = new LogThrottle(node.loop());
+        this.throttle = new LogThrottle(node.loop());
     }
 
-    /** @param lack the failure of the write that needs space; null if the disk is not full */
-    void tick(@Nullable StorageFullException lack) {
-        if (lack != null && reminder.isDue()) {
-            monitor.note(
+    /** @param failure the failure of the write that needs space; null if the disk is not full */
+    void tick(@Nullable StorageFullException failure) {
+        if (failure != null && throttle.isDue()) {
+            monitor.record(
                     MemberEvent.Kind.FULL_DISK,
                     null,
-                    lack.getMessage() + " Until then this member still votes but stores no entries.");
-        } else if (lack == null && wasFull) {
+                    failure.getMessage() + " Until then this member still votes but stores no entries.");
+        } else if (failure == null && wasFull) {
             node.log().info("Disk space is available again.");
-            reminder.reset();
+            throttle.reset();
         }
-        wasFull = lack != null;
+        wasFull = failure != null;
     }
 }

@@ -90,7 +90,7 @@ public final class NodeMetrics {
         add(scrubbedBytes, bytes);
     }
 
-    void mended() {
+    void repaired() {
         add(repairs, 1);
     }
 

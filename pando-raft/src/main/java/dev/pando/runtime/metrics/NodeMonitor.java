@@ -53,12 +53,12 @@ public final class NodeMonitor {
     }
 
     /** Records an event that operators should see. */
-    public void note(MemberEvent.Kind kind, @Nullable MemberId about, String detail) {
-        note(kind, about, detail, null);
+    public void record(MemberEvent.Kind kind, @Nullable MemberId about, String detail) {
+        record(kind, about, detail, null);
     }
 
-    private void note(MemberEvent.Kind kind, @Nullable MemberId about, String detail, @Nullable Throwable cause) {
-        log.say(level(kind), cause, "{}", detail);
+    private void record(MemberEvent.Kind kind, @Nullable MemberId about, String detail, @Nullable Throwable cause) {
+        log.log(level(kind), cause, "{}", detail);
         recorder.happened(events.add(kind, term, about, detail));
     }
 
@@ -72,7 +72,7 @@ public final class NodeMonitor {
     }
 
     public void failed(String detail, Throwable cause) {
-        note(MemberEvent.Kind.FAILURE, null, detail, cause);
+        record(MemberEvent.Kind.FAILURE, null, detail, cause);
     }
 
     /**
@@ -88,28 +88,28 @@ public final class NodeMonitor {
         commitTimes.clear();
         if (core.role() == Role.CANDIDATE) {
             metrics.campaigned();
-            note(MemberEvent.Kind.ELECTION, node.self(), "This member started an election.");
+            record(MemberEvent.Kind.ELECTION, node.self(), "This member started an election.");
         } else if (leader != null) {
             metrics.sawLeader();
-            boolean isHere = leader.equals(node.self());
-            note(
+            boolean isSelf = leader.equals(node.self());
+            record(
                     MemberEvent.Kind.LEADER,
                     leader,
-                    isHere ? "This member is the leader." : "Member " + leader.brief() + " is the leader.");
+                    isSelf ? "This member is the leader." : "Member " + leader.brief() + " is the leader.");
         } else if (former != null) {
-            note(MemberEvent.Kind.NO_LEADER, former, "Member " + former.brief() + " is no longer the leader.");
+            record(MemberEvent.Kind.NO_LEADER, former, "Member " + former.brief() + " is no longer the leader.");
         }
     }
 
     public void rosterChanged(Configuration former, Configuration now) {
         if (!former.equals(now)) {
-            note(MemberEvent.Kind.MEMBERSHIP, null, RosterDiff.describe(former, now));
+            record(MemberEvent.Kind.MEMBERSHIP, null, RosterDiff.describe(former, now));
         }
     }
 
     /** Records which members became unresponsive to this leader, and which respond again. */
     public void membersChanged(List<Status.MemberStatus> former, List<Status.MemberStatus> now) {
-        if (!node.leads()) {
+        if (!node.isLeader()) {
             return;
         }
         for (Status.MemberStatus member : now) {
@@ -119,7 +119,7 @@ public final class NodeMonitor {
                             then.id().equals(member.id()) && then.state().equals(UNREACHABLE));
             if (isUnresponsive != wasUnresponsive) {
                 String who = "Member " + member.id().brief() + " at " + member.address();
-                note(
+                record(
                         isUnresponsive ? MemberEvent.Kind.SILENT : MemberEvent.Kind.HEARD,
                         member.id(),
                         who + (isUnresponsive ? " is not responding." : " is responding again."));
@@ -129,7 +129,7 @@ public final class NodeMonitor {
 
     public void tookSnapshot(SnapshotStore.Snapshot snapshot) {
         metrics.tookSnapshot();
-        note(
+        record(
                 MemberEvent.Kind.SNAPSHOT_TAKEN,
                 null,
                 "Took a snapshot up to entry " + snapshot.point().index() + ": " + snapshot.fileBytes() + " bytes.");
@@ -137,16 +137,16 @@ public final class NodeMonitor {
 
     public void receivedSnapshot(MemberId from, SnapshotPoint point) {
         metrics.receivedSnapshot();
-        note(
+        record(
                 MemberEvent.Kind.SNAPSHOT_RECEIVED,
                 from,
                 "Received a snapshot up to entry " + point.index() + " from " + from.brief() + ".");
     }
 
     /** Records that corrupt data was repaired or replaced. */
-    public void mended(String detail) {
-        metrics.mended();
-        note(MemberEvent.Kind.MENDED, null, detail);
+    public void repaired(String detail) {
+        metrics.repaired();
+        record(MemberEvent.Kind.MENDED, null, detail);
     }
 
     /**

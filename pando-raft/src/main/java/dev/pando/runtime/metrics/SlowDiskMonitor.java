@@ -34,7 +34,7 @@ final class SlowDiskMonitor {
         }
         lastNanos = now;
         if (throttle.isDue()) {
-            monitor.note(
+            monitor.record(
                     MemberEvent.Kind.SLOW_DISK,
                     null,
                     "The disk is slow: a write has been in flight for " + nanos / 1_000_000 + " ms.");

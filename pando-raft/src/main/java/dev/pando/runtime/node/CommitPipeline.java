@@ -108,7 +108,7 @@ final class CommitPipeline implements SnapshotListener {
     public void installed(AppliedState state) {
         SnapshotPoint point = state.point();
         observer.installs(node.core(), point);
-        components.sessions.become(state.sessions());
+        components.sessions.replaceWith(state.sessions());
         components.dispatcher.installed(point.index());
         if (components.machines != null) {
             components.machines.installed(point.index());
@@ -119,7 +119,7 @@ final class CommitPipeline implements SnapshotListener {
     }
 
     @Override
-    public void roomMade() {
+    public void diskSpaceFreed() {
         components.writer.spaceFreed();
     }
 }

@@ -48,33 +48,33 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
 
     @Override
     public Verdict greet(Hello hello) {
-        RaftNode here = node;
+        RaftNode target = node;
         if (hello.incarnation() == incarnation) {
             return new Verdict.Refusal(
                     Verdict.Code.ITSELF, "The connection was rejected because the member connected to itself.");
         }
-        if (here == null) {
+        if (target == null) {
             return new Verdict.Refusal(Verdict.Code.CLOSED, "The member is still starting. Retry shortly.");
         }
-        Verdict.Refusal refusal = refuse(here, hello);
+        Verdict.Refusal refusal = check(target, hello);
         return refusal != null
                 ? refusal
                 : new Verdict.Welcome(
-                        here.components().level.highest(),
-                        here.cluster(),
-                        here.self(),
-                        here.config().maxEntryBytes(),
+                        target.components().level.highest(),
+                        target.cluster(),
+                        target.self(),
+                        target.config().maxEntryBytes(),
                         incarnation,
-                        here.config().options().priority());
+                        target.config().options().priority());
     }
 
-    private static Verdict.@Nullable Refusal refuse(RaftNode here, Hello hello) {
-        ClusterId cluster = here.cluster();
+    private static Verdict.@Nullable Refusal check(RaftNode target, Hello hello) {
+        ClusterId cluster = target.cluster();
         MemberId sender = hello.sender();
-        if (hello.expected() != null && !hello.expected().equals(here.self())) {
+        if (hello.expected() != null && !hello.expected().equals(target.self())) {
             return new Verdict.Refusal(
                     Verdict.Code.OTHER_MEMBER,
-                    "This address now belongs to member " + here.self() + ", not to the expected member "
+                    "This address now belongs to member " + target.self() + ", not to the expected member "
                             + hello.expected() + ".");
         }
         boolean anyClusterWillDo = sender == null && hello.cluster().equals(ClusterId.UNKNOWN);
@@ -82,38 +82,38 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             return cluster.equals(ClusterId.UNKNOWN)
                     ? new Verdict.Refusal(
                             Verdict.Code.CLOSED,
-                            "Member " + here.self().brief() + " belongs to no cluster yet. Retry shortly.")
+                            "Member " + target.self().brief() + " belongs to no cluster yet. Retry shortly.")
                     : new Verdict.Refusal(
                             Verdict.Code.OTHER_CLUSTER,
-                            "Member " + here.self().brief() + " belongs to cluster " + cluster + ", not to cluster "
+                            "Member " + target.self().brief() + " belongs to cluster " + cluster + ", not to cluster "
                                     + hello.cluster() + ".");
         }
-        return refuseOptions(here, hello, sender);
+        return checkOptions(target, hello, sender);
     }
 
     /** Checks that a member or joining member has a compatible protocol level and options. Clients send no options. */
-    private static Verdict.@Nullable Refusal refuseOptions(RaftNode here, Hello hello, @Nullable MemberId sender) {
+    private static Verdict.@Nullable Refusal checkOptions(RaftNode target, Hello hello, @Nullable MemberId sender) {
         if (sender == null && hello.maxEntryBytes() == 0) {
             return null;
         }
-        if (hello.maxLevel() < here.components().level.committed()) {
-            return tooOld(here, hello, sender);
+        if (hello.maxLevel() < target.components().level.committed()) {
+            return tooOld(target, hello, sender);
         }
-        Verdict.Refusal copy = sender == null ? null : refuseCopies(here, hello, sender);
-        if (copy != null) {
-            return copy;
+        Verdict.Refusal duplicate = sender == null ? null : checkDuplicate(target, hello, sender);
+        if (duplicate != null) {
+            return duplicate;
         }
-        if (hello.maxEntryBytes() != here.config().maxEntryBytes()
-                || hello.electionTimeoutMs() != here.config().electionTimeoutMs()) {
+        if (hello.maxEntryBytes() != target.config().maxEntryBytes()
+                || hello.electionTimeoutMs() != target.config().electionTimeoutMs()) {
             return new Verdict.Refusal(
                     Verdict.Code.OPTIONS,
                     ("All members must use the same options. The maximum entry size (maxEntryBytes) is %d"
                                     + " bytes on the accepting member and %d on the connecting member; the election"
                                     + " timeout is %d ms and %d ms respectively.")
                             .formatted(
-                                    here.config().maxEntryBytes(),
+                                    target.config().maxEntryBytes(),
                                     hello.maxEntryBytes(),
-                                    here.config().electionTimeoutMs(),
+                                    target.config().electionTimeoutMs(),
                                     hello.electionTimeoutMs()));
         }
         return null;
@@ -123,12 +123,12 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
      * Rejects a member whose protocol level is too low. If it was removed while offline, only this message can tell it
      * so, because it receives no log entries.
      */
-    private static Verdict.Refusal tooOld(RaftNode here, Hello hello, @Nullable MemberId sender) {
+    private static Verdict.Refusal tooOld(RaftNode target, Hello hello, @Nullable MemberId sender) {
         String detail = "This cluster has reached protocol level "
-                + here.components().level.committed()
+                + target.components().level.committed()
                 + ", but the connecting member supports at most level " + hello.maxLevel()
                 + ". Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel.";
-        if (sender != null && !isMember(here.components().statusPublisher.roster(), sender)) {
+        if (sender != null && !isMember(target.components().statusPublisher.roster(), sender)) {
             detail += " Member " + sender.brief()
                     + " is not among the cluster's members: if it was removed, join as a new member instead.";
         }
@@ -142,16 +142,16 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     }
 
     /** Rejects a duplicate process. If two processes have one member id, the one at the member's address continues. */
-    private static Verdict.@Nullable Refusal refuseCopies(RaftNode here, Hello hello, MemberId sender) {
-        if (here.self().equals(sender)) {
-            return copy("Member " + sender + " is already running at " + here.advertised());
+    private static Verdict.@Nullable Refusal checkDuplicate(RaftNode target, Hello hello, MemberId sender) {
+        if (target.self().equals(sender)) {
+            return duplicate("Member " + sender + " is already running at " + target.advertised());
         }
-        return switch (here.components().incarnations.greet(sender, hello.incarnation())) {
+        return switch (target.components().incarnations.check(sender, hello.incarnation())) {
             case WELCOME -> null;
-            case ASK_AGAIN -> {
-                here.loop().execute(() -> {
-                    if (!here.isStopped()) {
-                        here.components().peers.findOut(sender, hello.incarnation());
+            case RETRY -> {
+                target.loop().execute(() -> {
+                    if (!target.isStopped()) {
+                        target.components().peers.verifyIncarnation(sender, hello.incarnation());
                     }
                 });
                 yield new Verdict.Refusal(
@@ -159,11 +159,11 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                         "Another process was recently connected as member " + sender.brief()
                                 + ". Checking whether it is still running; retry shortly.");
             }
-            case COPY -> copy("Member " + sender + " is already running at its registered address");
+            case COPY -> duplicate("Member " + sender + " is already running at its registered address");
         };
     }
 
-    private static Verdict.Refusal copy(String where) {
+    private static Verdict.Refusal duplicate(String where) {
         return new Verdict.Refusal(
                 Verdict.Code.COPY,
                 where + ", and this is a second process with the same member id. A data directory must not be"
@@ -172,17 +172,17 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
 
     @Override
     public ConnectionHandler accepted(Connection connection, Hello hello) {
-        RaftNode here = node;
-        if (here == null) {
+        RaftNode target = node;
+        if (target == null) {
             throw new IllegalStateException("A connection was accepted before a node was attached.");
         }
         RemotePrincipal caller = RemotePrincipal.of(hello);
         if (caller.equals(RemotePrincipal.CLIENT)) {
             ClientConnection client = new ClientConnection(
-                    connection, (wrapped, id) -> here.components().appends.detach(id, wrapped));
-            return handler(here, caller, client, client::heard);
+                    connection, (wrapped, id) -> target.components().appends.detach(id, wrapped));
+            return handler(target, caller, client, client::fromClient);
         }
-        return handler(here, caller, connection, packet -> packet);
+        return handler(target, caller, connection, packet -> packet);
     }
 
     /**
@@ -192,9 +192,9 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
      * @param translate translates each received packet before the node handles it
      */
     private static ConnectionHandler handler(
-            RaftNode here, RemotePrincipal caller, Connection wrapped, UnaryOperator<Packet> translate) {
-        here.loop().execute(() -> here.components().packetRouter.opened(caller, wrapped));
-        return LoopHandlers.on(here.loop(), new ConnectionHandler() {
+            RaftNode target, RemotePrincipal caller, Connection wrapped, UnaryOperator<Packet> translate) {
+        target.loop().execute(() -> target.components().packetRouter.opened(caller, wrapped));
+        return LoopHandlers.on(target.loop(), new ConnectionHandler() {
             @Override
             public void opened(Connection opened, Verdict.Welcome welcome) {
                 // Called only on the side that initiated the connection.
@@ -202,12 +202,12 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
 
             @Override
             public void received(Connection from, long group, Packet packet) {
-                here.components().packetRouter.received(wrapped, caller, group, translate.apply(packet));
+                target.components().packetRouter.received(wrapped, caller, group, translate.apply(packet));
             }
 
             @Override
             public void closed(Connection old, CloseReason reason) {
-                here.components().packetRouter.closed(caller, wrapped);
+                target.components().packetRouter.closed(caller, wrapped);
             }
         });
     }

@@ -31,16 +31,16 @@ public final class LeaderRequestRouter implements LeaderRequests {
     /** Requests forwarded to the leader, keyed by the request id that they were forwarded with. */
     private final Map<Long, Forwarded> forwarded = new TreeMap<>();
 
-    private long now;
+    private long currentTick;
 
     /**
      * A request that waits for the leader's response.
      *
      * @param request the request as it was sent
      * @param reply receives the response
-     * @param untilTick the tick at which the request times out
+     * @param deadlineTick the tick at which the request times out
      */
-    private record Forwarded(Packet request, Consumer<Packet> reply, long untilTick) {}
+    private record Forwarded(Packet request, Consumer<Packet> reply, long deadlineTick) {}
 
     LeaderRequestRouter(NodeContext node, NodeComponents components) {
         this.node = node;
@@ -55,16 +55,16 @@ public final class LeaderRequestRouter implements LeaderRequests {
     public void handle(Packet request, Consumer<Packet> reply) {
         if (request instanceof Packet.ReadIndex read) {
             if (read.forwarded()) {
-                askReadIndex(read, reply);
+                requestReadIndex(read, reply);
             } else {
                 ReadIndexBatcher batcher = read.leaseSuffices() ? byLease : byQuorum;
-                batcher.add(answer -> reply.accept(withId(answer, read.requestId())));
+                batcher.add(response -> reply.accept(withId(response, read.requestId())));
             }
         } else if (request instanceof Packet.Join join) {
-            if (node.leads()) {
+            if (node.isLeader()) {
                 components.configChanges.join(join, reply);
             } else {
-                spreadAddress(join);
+                broadcastAddress(join);
                 forward(
                         join.forwarded(),
                         join.requestId(),
@@ -74,7 +74,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
                         20);
             }
         } else if (request instanceof Packet.Reconfigure reconfigure) {
-            if (node.leads()) {
+            if (node.isLeader()) {
                 components.configChanges.reconfigure(reconfigure, reply);
             } else {
                 forward(
@@ -87,7 +87,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
         } else if (request instanceof Packet.Transfer transfer) {
             transfers.handle(transfer, reply);
         } else if (request instanceof Packet.Status status) {
-            if (node.leads() || status.forwarded()) {
+            if (node.isLeader() || status.forwarded()) {
                 reply.accept(components.statusPublisher.statusReply(status.requestId()));
             } else {
                 forwardStatus(status, reply);
@@ -101,12 +101,12 @@ public final class LeaderRequestRouter implements LeaderRequests {
      * Passes a known member's address on to the peers while there is no leader. The member may have moved, and without
      * a leader the move can't be recorded, yet a candidate may need its vote.
      */
-    private void spreadAddress(Packet.Join join) {
-        boolean isKnown = components.peers.heardOf(join.server());
+    private void broadcastAddress(Packet.Join join) {
+        boolean isKnown = components.peers.addressReported(join.server());
         if (isKnown && !join.forwarded() && node.core().leader() == null) {
-            Packet told = new Packet.Join(
+            Packet relayed = new Packet.Join(
                     node.nextRequestId(), join.server(), join.isReplica(), join.replaced(), join.highestLevel(), true);
-            components.peers.spread(told, join.server().id());
+            components.peers.broadcast(relayed, join.server().id());
         }
     }
 
@@ -115,21 +115,21 @@ public final class LeaderRequestRouter implements LeaderRequests {
      * except for reads, which are retried transparently.
      */
     void leaderReachable() {
-        refuseWhere(
+        rejectWhere(
                 f -> !(f.request() instanceof Packet.ReadIndex),
                 "The connection to the leader was lost. Retry the request.");
-        byQuorum.askAgain();
-        byLease.askAgain();
+        byQuorum.retryAll();
+        byLease.retryAll();
     }
 
     private ReadIndexBatcher newReadBatcher(boolean leaseSuffices) {
         return new ReadIndexBatcher(
-                answer -> askReadIndex(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), answer),
+                response -> requestReadIndex(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), response),
                 node.config().electionTicks() / 2);
     }
 
-    private void askReadIndex(Packet.ReadIndex read, Consumer<Packet> reply) {
-        if (node.leads()) {
+    private void requestReadIndex(Packet.ReadIndex read, Consumer<Packet> reply) {
+        if (node.isLeader()) {
             reads.read(read, reply);
         } else {
             forward(
@@ -142,34 +142,34 @@ public final class LeaderRequestRouter implements LeaderRequests {
     }
 
     /** Handles a response or a rejection from the leader. */
-    void answered(Packet answer) {
-        if (transfers.answered(answer)) {
+    void onResponse(Packet response) {
+        if (transfers.onResponse(response)) {
             return;
         }
-        if (answer instanceof Packet.ReadIndexReply reply) {
-            pass(reply.requestId(), reply);
-        } else if (answer instanceof Packet.Joining joining) {
-            pass(joining.requestId(), joining);
-        } else if (answer instanceof Packet.Reconfigured reconfigured) {
-            pass(reconfigured.requestId(), reconfigured);
-        } else if (answer instanceof Packet.StatusReply status) {
-            pass(status.requestId(), status);
-        } else if (answer instanceof Packet.Refused refused) {
-            pass(refused.requestId(), refused);
+        if (response instanceof Packet.ReadIndexReply reply) {
+            complete(reply.requestId(), reply);
+        } else if (response instanceof Packet.Joining joining) {
+            complete(joining.requestId(), joining);
+        } else if (response instanceof Packet.Reconfigured reconfigured) {
+            complete(reconfigured.requestId(), reconfigured);
+        } else if (response instanceof Packet.StatusReply status) {
+            complete(status.requestId(), status);
+        } else if (response instanceof Packet.Refused refused) {
+            complete(refused.requestId(), refused);
         }
     }
 
     void tick() {
-        now++;
+        currentTick++;
         transfers.tick();
         byQuorum.tick();
         byLease.tick();
-        refuseWhere(f -> f.untilTick() <= now, "The leader did not respond in time. Retry the request.");
+        rejectWhere(f -> f.deadlineTick() <= currentTick, "The leader did not respond in time. Retry the request.");
     }
 
     /** Rejects the requests forwarded to the former leader, because they may be lost. */
     void leaderChanged() {
-        refuseWhere(f -> true, "The leader has changed. Retry the request.");
+        rejectWhere(f -> true, "The leader has changed. Retry the request.");
         transfers.leaderChanged();
     }
 
@@ -179,7 +179,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
         transfers.close();
     }
 
-    private void refuseWhere(Predicate<Forwarded> which, String detail) {
+    private void rejectWhere(Predicate<Forwarded> which, String detail) {
         List<Long> rejected = new ArrayList<>();
         forwarded.forEach((id, f) -> {
             if (which.test(f)) {
@@ -187,7 +187,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
             }
         });
         Packet.Refusal refusal = new Packet.Refusal(Packet.Refusal.Code.NO_LEADER, null, detail);
-        rejected.forEach(id -> pass(id, new Packet.Refused(id, refusal)));
+        rejected.forEach(id -> complete(id, new Packet.Refused(id, refusal)));
     }
 
     /** Forwards a status request. A follower that can't reach the leader responds with its own status. */
@@ -195,10 +195,10 @@ public final class LeaderRequestRouter implements LeaderRequests {
         forward(
                 false,
                 status.requestId(),
-                answer -> reply.accept(
-                        answer instanceof Packet.Refused
+                response -> reply.accept(
+                        response instanceof Packet.Refused
                                 ? components.statusPublisher.statusReply(status.requestId())
-                                : answer),
+                                : response),
                 id -> new Packet.Status(id, true),
                 1);
     }
@@ -210,20 +210,20 @@ public final class LeaderRequestRouter implements LeaderRequests {
             LongFunction<Packet> request,
             int electionTimeouts) {
         if (alreadyForwarded) {
-            reply.accept(new Packet.Refused(requestId, node.refusals().notLeader()));
+            reply.accept(new Packet.Refused(requestId, node.rejections().notLeader()));
         } else {
             send(requestId, reply, request, electionTimeouts, node::sendToLeader);
         }
     }
 
     @Override
-    public void joinThroughAnybody(Server server, int turn, Consumer<Packet> reply) {
+    public void joinThroughAnyMember(Server server, int turn, Consumer<Packet> reply) {
         send(
                 node.nextRequestId(),
                 reply,
                 id -> new Packet.Join(id, server, false, null, components.level.highest(), false),
                 1,
-                packet -> components.peers.sendToAnybody(turn, packet));
+                packet -> components.peers.sendToAny(turn, packet));
     }
 
     private void send(
@@ -233,33 +233,33 @@ public final class LeaderRequestRouter implements LeaderRequests {
             int electionTimeouts,
             Predicate<Packet> sender) {
         long id = node.nextRequestId();
-        long untilTick = now + (long) electionTimeouts * node.config().electionTicks();
+        long deadlineTick = currentTick + (long) electionTimeouts * node.config().electionTicks();
         Packet packet = request.apply(id);
-        forwarded.put(id, new Forwarded(packet, answer -> reply.accept(withId(answer, requestId)), untilTick));
+        forwarded.put(id, new Forwarded(packet, response -> reply.accept(withId(response, requestId)), deadlineTick));
         if (!sender.test(packet)) {
-            pass(id, new Packet.Refused(id, node.refusals().noLeader()));
+            complete(id, new Packet.Refused(id, node.rejections().noLeader()));
         }
     }
 
-    private void pass(long id, Packet answer) {
+    private void complete(long id, Packet response) {
         Forwarded waiting = forwarded.remove(id);
         if (waiting != null) {
-            waiting.reply().accept(answer);
+            waiting.reply().accept(response);
         }
     }
 
-    private static Packet withId(Packet answer, long id) {
-        if (answer instanceof Packet.ReadIndexReply reply) {
+    private static Packet withId(Packet response, long id) {
+        if (response instanceof Packet.ReadIndexReply reply) {
             return new Packet.ReadIndexReply(id, reply.index());
-        } else if (answer instanceof Packet.Joining joining) {
+        } else if (response instanceof Packet.Joining joining) {
             return new Packet.Joining(id, joining.cluster(), joining.index());
-        } else if (answer instanceof Packet.Reconfigured reconfigured) {
+        } else if (response instanceof Packet.Reconfigured reconfigured) {
             return new Packet.Reconfigured(id, reconfigured.index(), reconfigured.configuration());
-        } else if (answer instanceof Packet.StatusReply status) {
+        } else if (response instanceof Packet.StatusReply status) {
             return status.withRequestId(id);
-        } else if (answer instanceof Packet.Refused refused) {
+        } else if (response instanceof Packet.Refused refused) {
             return new Packet.Refused(id, refused.refusal());
         }
-        throw new IllegalArgumentException("Not a response: " + answer);
+        throw new IllegalArgumentException("Not a response: " + response);
     }
 }

@@ -140,7 +140,7 @@ public final class NodeComponents {
     }
 
     private void onResponse(MemberId from, Packet packet) {
-        packetRouter.answered(from, packet);
+        packetRouter.onResponse(from, packet);
     }
 
     private void leaderReachable() {
@@ -149,16 +149,16 @@ public final class NodeComponents {
     }
 
     private void openOwnSession(long session) {
-        appends.openOwn(session);
+        appends.openForLocal(session);
     }
 
     private void appendOwn(Packet.Append append) {
-        appends.fromHere(append);
+        appends.fromLocal(append);
     }
 
     private void awaitResults(List<CommittedCommands> committed) {
         if (machines != null) {
-            machines.claim(committed);
+            machines.awaitResults(committed);
         }
     }
 

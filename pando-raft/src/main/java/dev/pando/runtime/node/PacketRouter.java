@@ -47,7 +47,7 @@ final class PacketRouter {
 
     /** Pushes the new membership to all clients, because every member that a client knows may eventually leave. */
     void rosterChanged(Packet.StatusReply status) {
-        clients.forEach(client -> node.answer(client, status));
+        clients.forEach(client -> node.respond(client, status));
     }
 
     void closed(RemotePrincipal caller, Connection connection) {
@@ -66,7 +66,7 @@ final class PacketRouter {
             return;
         }
         MemberId member = caller.member();
-        if (!caller.knows(components.level.committed())) {
+        if (!caller.supports(components.level.committed())) {
             connection.close(); // connected before the level was raised; its next handshake is told why
         } else if (!caller.maySend(packet)) {
             node.log()
@@ -83,7 +83,7 @@ final class PacketRouter {
     }
 
     /** Handles a packet from an outbound connection to a member: a response to something that this member sent. */
-    void answered(MemberId from, Packet packet) {
+    void onResponse(MemberId from, Packet packet) {
         if (node.isStopped()) {
             return;
         }
@@ -92,9 +92,9 @@ final class PacketRouter {
         } else if (components.snapshots.received(from, packet)) {
             return;
         } else if (packet instanceof Packet.AppendRefused refused) {
-            components.appends.refused(refused);
-        } else if (!(packet instanceof Packet.Refused refused && components.appends.refused(refused))) {
-            components.requests.answered(packet);
+            components.appends.rejected(refused);
+        } else if (!(packet instanceof Packet.Refused refused && components.appends.rejected(refused))) {
+            components.requests.onResponse(packet);
         }
     }
 
@@ -126,15 +126,15 @@ final class PacketRouter {
         } else if (packet instanceof Packet.Query query) {
             queries.fromClient(connection, query);
         } else if (packet instanceof Packet.ReadStored read) {
-            if (caller.knows(components.level.now())) {
+            if (caller.supports(components.level.current())) {
                 repairRequests.read(connection, read);
             } else { // uncommitted entries may need a protocol level that the caller does not support
-                node.answer(connection, RepairRequestHandler.notStored(read));
+                node.respond(connection, RepairRequestHandler.notStored(read));
             }
         } else if (packet instanceof Packet.TermQuery query) {
             repairRequests.term(connection, query);
         } else if (packet instanceof Packet.SnapshotQuery || packet instanceof Packet.SnapshotRead) {
-            components.snapshots.asked(connection, caller.process(), packet);
+            components.snapshots.serveRepair(connection, caller.process(), packet);
         } else if (packet instanceof Packet.Leave request) {
             leave(connection, request);
         } else {
@@ -159,18 +159,18 @@ final class PacketRouter {
     }
 
     private void request(Connection connection, Packet packet) {
-        components.requests.handle(packet, answer -> node.answer(connection, answer));
+        components.requests.handle(packet, response -> node.respond(connection, response));
     }
 
     private void leave(Connection connection, Packet.Leave request) {
         components.lifecycle.leave().whenComplete((done, failure) -> {
-            Packet answer = failure == null
+            Packet response = failure == null
                     ? new Packet.Left(request.requestId())
                     : new Packet.Refused(
                             request.requestId(),
                             new Packet.Refusal(
                                     Packet.Refusal.Code.INVALID, null, String.valueOf(failure.getMessage())));
-            connection.send(node.group(), answer);
+            connection.send(node.group(), response);
         });
     }
 }

@@ -51,7 +51,7 @@ public final class RaftNode implements NodeContext {
     private final NodeResources resources;
     private final RaftCore core;
     private final CoreObserver observer;
-    private final Rejections refusals = new Rejections(this);
+    private final Rejections rejections = new Rejections(this);
     private final NodeComponents components;
 
     /** Callbacks that wait for an {@link Outcome}, by request id. */
@@ -111,13 +111,13 @@ public final class RaftNode implements NodeContext {
         }
         components.applier.advance(core.commitIndex(), List.of());
         scheduleTick();
-        components.stateChanges.notice();
+        components.stateChanges.notifyChanges();
         components.repairCoordinator.begin();
     }
 
     /** Bootstraps a new cluster with this member as its only voter. */
     public void bootstrapCluster() {
-        ask(id -> new Event.Found(id, Configuration.of(new Server(self(), advertised()))), outcome -> {
+        request(id -> new Event.Found(id, Configuration.of(new Server(self(), advertised()))), outcome -> {
             if (outcome instanceof Outcome.Refused refused) {
                 fail(new IllegalStateException(
                         "The Raft core rejected bootstrapping the cluster: " + refused.detail()));
@@ -150,7 +150,7 @@ public final class RaftNode implements NodeContext {
         AsyncLogWriter writer = components.writer;
         writer.tick();
         if (writer.diskFull() != null) {
-            components.compactor.giveWay();
+            components.compactor.abandonPendingSnapshots();
         }
         components.monitor.tick(writer.waitingNanos(), writer.diskFull());
         components.stalledLeader.tick(writer.waitingNanos(), writer.sinceNanos());
@@ -159,7 +159,7 @@ public final class RaftNode implements NodeContext {
     }
 
     @Override
-    public boolean mayBeThere(MemberId member) {
+    public boolean isResponsive(MemberId member) {
         return member.equals(self())
                 || core.followers().stream()
                         .anyMatch(follower -> follower.member().equals(member)
@@ -183,7 +183,7 @@ public final class RaftNode implements NodeContext {
 
     private void processAllReady() {
         if (!stopped) {
-            components.stateChanges.notice(); // a leader may have stepped down without producing a Ready
+            components.stateChanges.notifyChanges(); // a leader may have stepped down without producing a Ready
         }
         while (!stopped && core.hasReady()) {
             Ready ready = core.ready();
@@ -194,7 +194,7 @@ public final class RaftNode implements NodeContext {
             components.lifecycle.removed();
         }
         if (core.lackingIndex() != 0 && !stopped) {
-            resources.identity().lacking();
+            resources.identity().lostEntries();
             fail(new InvalidDataException("Member " + self() + " has acknowledged entries up to " + core.lackingIndex()
                     + ", but its log ends at " + core.lastIndex()
                     + ". Its data was restored from an earlier copy, or its disk lost synced"
@@ -212,7 +212,7 @@ public final class RaftNode implements NodeContext {
         if (persist != null && persist.restart() != null) {
             components.installer.begin(persist.restart());
         }
-        if (!components.installer.isUnderWay()) {
+        if (!components.installer.isPending()) {
             ready.fetches()
                     .forEach(components.snapshots::fetch); // the core repeats a fetch for as long as it is needed
         }
@@ -230,7 +230,7 @@ public final class RaftNode implements NodeContext {
         components.applier.advance(ready.commitIndex(), ready.committed());
         components.statusPublisher.progressed();
         components.configChanges.proceed();
-        components.stateChanges.notice();
+        components.stateChanges.notifyChanges();
     }
 
     void send(Message message) {
@@ -255,13 +255,13 @@ public final class RaftNode implements NodeContext {
     }
 
     @Override
-    public void tellCommitted() {
-        components.peers.tellCommitted();
+    public void flushCommitIndex() {
+        components.peers.flushCommitIndex();
     }
 
     @Override
-    public void answer(Connection connection, Packet packet) {
-        components.peers.answer(connection, packet);
+    public void respond(Connection connection, Packet packet) {
+        components.peers.respond(connection, packet);
     }
 
     private void load(Ready.Load load) {
@@ -285,10 +285,10 @@ public final class RaftNode implements NodeContext {
     }
 
     @Override
-    public void ask(LongFunction<Event> request, Consumer<Outcome> answer) {
+    public void request(LongFunction<Event> event, Consumer<Outcome> onOutcome) {
         long id = nextRequestId();
-        outcomeHandlers.put(id, answer);
-        step(request.apply(id));
+        outcomeHandlers.put(id, onOutcome);
+        step(event.apply(id));
     }
 
     @Override
@@ -415,7 +415,7 @@ public final class RaftNode implements NodeContext {
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return core.role() == Role.LEADER;
     }
 
@@ -446,7 +446,7 @@ public final class RaftNode implements NodeContext {
     }
 
     @Override
-    public Rejections refusals() {
-        return refusals;
+    public Rejections rejections() {
+        return rejections;
     }
 }

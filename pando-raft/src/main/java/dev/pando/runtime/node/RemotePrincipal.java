@@ -39,7 +39,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
     }
 
     /** Whether the peer supports the cluster's protocol level. Always true for clients, which need not support it. */
-    boolean knows(int clusterLevel) {
+    boolean supports(int clusterLevel) {
         return role == Role.CLIENT || level >= clusterLevel;
     }
 

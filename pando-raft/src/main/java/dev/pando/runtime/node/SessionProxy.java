@@ -161,7 +161,7 @@ public final class SessionProxy implements Connection {
     }
 
     private void sendToNode(Packet packet) {
-        node.components().packetRouter.received(connection, RemotePrincipal.CLIENT, node.group(), connection.heard(packet));
+        node.components().packetRouter.received(connection, RemotePrincipal.CLIENT, node.group(), connection.fromClient(packet));
     }
 
     private void fail(ProxiedAppend append, RaftException cause) {

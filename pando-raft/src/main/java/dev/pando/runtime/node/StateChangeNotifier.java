@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateChangeNotifier {
     /** The request id of an unsolicited response. */
-    private static final long UNASKED = 0;
+    private static final long UNSOLICITED = 0;
 
     private final NodeContext node;
     private final NodeComponents components;
@@ -38,7 +38,7 @@ final class StateChangeNotifier {
     }
 
     /** Handles all changes since the previous call. */
-    void notice() {
+    void notifyChanges() {
         if (core.term() != term || !Objects.equals(core.leader(), leader)) {
             components.monitor.termChanged(leader);
             term = core.term();
@@ -53,7 +53,7 @@ final class StateChangeNotifier {
                 || !node.configuration().equals(configuration);
         boolean hasCommittedAnother = core.committedConfiguration().index() != committedConfigurationIndex;
         if (hasConfigurationChanged || hasCommittedAnother) {
-            components.level.configured();
+            components.level.onConfigurationChange();
             if (node.isStopped()) {
                 return;
             }
@@ -63,7 +63,7 @@ final class StateChangeNotifier {
             configurationIndex = core.configuration().index();
             configuration = node.configuration();
             components.statusPublisher.rosterChanged();
-            components.packetRouter.rosterChanged(components.statusPublisher.statusReply(UNASKED));
+            components.packetRouter.rosterChanged(components.statusPublisher.statusReply(UNSOLICITED));
         }
         if (hasConfigurationChanged || hasCommittedAnother) {
             committedConfigurationIndex = core.committedConfiguration().index();

@@ -94,7 +94,7 @@ public final class StatusPublisher {
                 last,
                 seen.obstacle.isEmpty(),
                 seen.rosterIndex,
-                components.level.now(),
+                components.level.current(),
                 seen.members,
                 Optional.ofNullable(components.machines).map(StateMachineRunner::status),
                 seen.obstacle,
@@ -177,13 +177,13 @@ public final class StatusPublisher {
                 Optional.ofNullable(core.leader()),
                 core.configuration().index(),
                 Collections.unmodifiableList(members),
-                core.canCommit() ? diskObstacle() : obstacle(core, members) + components.peers.refusal(),
+                core.canCommit() ? diskObstacle() : obstacle(core, members) + components.peers.describeRejection(),
                 components.memberSession.size());
     }
 
     /** Explains why a responsive quorum is not committing; empty if it is committing. */
     private String diskObstacle() {
-        return components.stalledLeader.isNeeded()
+        return components.stalledLeader.isCommitStalled()
                 ? "The disks of too many voters, including this member's, are not accepting writes. Check"
                         + " their free space."
                 : "";
@@ -197,7 +197,7 @@ public final class StatusPublisher {
             return new Status.MemberStatus(
                     id, address, role(id), "ok", durable, lagOf(durable), 0, 0, components.level.highest());
         }
-        int known = components.peers.saidLevel(id);
+        int known = components.peers.announcedLevel(id);
         int level = known == 0 ? -1 : known;
         if (follower == null) {
             return new Status.MemberStatus(id, address, role(id), "unknown", -1, -1, -1, -1, level);

@@ -26,17 +26,17 @@ public final class IncarnationRegistry {
     public enum Answer {
         WELCOME,
         /** Another process ran this member a moment ago; retry after the probe. */
-        ASK_AGAIN,
+        RETRY,
         COPY
     }
 
-    public Answer greet(MemberId member, long incarnation) {
+    public Answer check(MemberId member, long incarnation) {
         Long known = current.get(member);
         if (known == null || known == incarnation) {
             return Answer.WELCOME;
         }
         Long copy = copies.get(member);
-        return copy != null && copy == incarnation ? Answer.COPY : Answer.ASK_AGAIN;
+        return copy != null && copy == incarnation ? Answer.COPY : Answer.RETRY;
     }
 
     /** Whether a different incarnation is known to run this member. */
@@ -51,7 +51,7 @@ public final class IncarnationRegistry {
      * @return false if a probe is already running or the answer is known
      */
     boolean suspect(MemberId member, long incarnation) {
-        return greet(member, incarnation) == Answer.ASK_AGAIN && suspected.putIfAbsent(member, incarnation) == null;
+        return check(member, incarnation) == Answer.RETRY && suspected.putIfAbsent(member, incarnation) == null;
     }
 
     /** Records the incarnation that responded to a connection opened after the suspected process had connected. */

@@ -227,7 +227,7 @@ final class PeerConnection implements ConnectionHandler {
     private void logFailure(CloseReason reason) {
         if (dialledAddress.equals(server.address()) && throttle.isDue()) {
             node.log()
-                    .say(
+                    .log(
                             needsOperator(reason) ? Level.WARN : Level.INFO,
                             null,
                             "No connection to member {} at {}: {}",

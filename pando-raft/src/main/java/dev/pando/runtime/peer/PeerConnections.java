@@ -105,7 +105,7 @@ public final class PeerConnections {
     }
 
     /** Sends any delayed commit-index updates now. */
-    public void tellCommitted() {
+    public void flushCommitIndex() {
         commitUpdates.release();
     }
 
@@ -141,7 +141,7 @@ public final class PeerConnections {
     }
 
     /** Responds over the connection that the request arrived on. Drops the response if that is closed. */
-    public void answer(Connection connection, Packet packet) {
+    public void respond(Connection connection, Packet packet) {
         buffer(connection, packet);
     }
 
@@ -179,7 +179,7 @@ public final class PeerConnections {
     }
 
     /** Sends to one connected member, chosen by {@code turn}. */
-    public boolean sendToAnybody(int turn, Packet packet) {
+    public boolean sendToAny(int turn, Packet packet) {
         List<PeerConnection> open =
                 outbound.values().stream().filter(PeerConnection::isOpen).toList();
         return !open.isEmpty() && open.get(turn % open.size()).send(packet);
@@ -209,7 +209,7 @@ public final class PeerConnections {
      * Returns the protocol level that a member announced, which may exceed this member's, or 0 if it is not connected.
      * For display only: the value may come from another process.
      */
-    public int saidLevel(MemberId member) {
+    public int announcedLevel(MemberId member) {
         Inbound reverse = inbound.from(member);
         return reverse == null ? level(member) : reverse.level();
     }
@@ -219,7 +219,7 @@ public final class PeerConnections {
      *
      * @return whether the server is one of this member's peers
      */
-    public boolean heardOf(Server server) {
+    public boolean addressReported(Server server) {
         PeerConnection peer = outbound.get(server.id());
         if (peer != null) {
             peer.reportedAt(server.address());
@@ -228,7 +228,7 @@ public final class PeerConnections {
     }
 
     /** Sends to all connected members except one. */
-    public void spread(Packet packet, MemberId except) {
+    public void broadcast(Packet packet, MemberId except) {
         outbound.forEach((member, peer) -> {
             if (!member.equals(except)) {
                 peer.send(packet);
@@ -237,7 +237,7 @@ public final class PeerConnections {
     }
 
     /** Describes a peer's rejection of this member's version or options; empty if there is none. */
-    public String refusal() {
+    public String describeRejection() {
         return outbound.values().stream()
                 .map(PeerConnection::describeRejection)
                 .filter(rejection -> !rejection.isEmpty())
@@ -280,7 +280,7 @@ public final class PeerConnections {
     }
 
     /** Redials a member to learn which process is at its address, because another process claims to be it. */
-    public void findOut(MemberId member, long incarnation) {
+    public void verifyIncarnation(MemberId member, long incarnation) {
         PeerConnection peer = outbound.get(member);
         if (peer != null && peer.isOpen() && incarnations.suspect(member, incarnation)) {
             peer.reconnect();

@@ -41,7 +41,7 @@ public final class PeerDialer {
      */
     public Hello hello(@Nullable MemberId sender, @Nullable MemberId expected) {
         return new Hello(
-                sender == null ? ProtocolLevel.LOWEST : levels.now(),
+                sender == null ? ProtocolLevel.LOWEST : levels.current(),
                 levels.highest(),
                 node.cluster(),
                 sender,

@@ -31,14 +31,14 @@ public final class ProtocolLevelManager {
     }
 
     /** The level of the configuration in effect. Any thread; other threads may see a change late. */
-    public int now() {
+    public int current() {
         return current;
     }
 
     /**
      * The level of the last committed configuration, from which there is no rollback. A higher, uncommitted level may
      * still be truncated by a leader that does not support it, so such a leader must be allowed to connect. Any thread,
-     * like {@link #now}.
+     * like {@link #current}.
      */
     public int committed() {
         return committed;
@@ -50,7 +50,7 @@ public final class ProtocolLevelManager {
     }
 
     /** Called when a configuration takes effect or commits, before any further message is sent. */
-    public void configured() {
+    public void onConfigurationChange() {
         current = node.configuration().level();
         committed = node.core().committedConfiguration().configuration().level();
         if (current > highest) { // unexpected: peers neither admit nor send to a member below the level
@@ -62,7 +62,7 @@ public final class ProtocolLevelManager {
     }
 
     public void tick() {
-        if (current < highest && node.leads()) {
+        if (current < highest && node.isLeader()) {
             raise();
         }
     }
@@ -76,7 +76,7 @@ public final class ProtocolLevelManager {
         }
         if (common > current) {
             int next = common;
-            node.ask(id -> new Event.RaiseLevel(id, next, others), outcome -> {
+            node.request(id -> new Event.RaiseLevel(id, next, others), outcome -> {
                 // If the core rejects the change, the next tick retries it.
             });
         }

@@ -59,7 +59,7 @@ public final class QueryHandler {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         result.whenComplete((encoded, failure) -> node.loop().execute(() -> {
             if (failure != null) {
-                reject(connection, query, Rejections.refusal(failure));
+                reject(connection, query, Rejections.of(failure));
             } else if (encoded.length > Packet.QueryReply.MAX_BYTES) {
                 String tooLarge = "The query result is " + encoded.length + " bytes, which exceeds the limit of "
                         + Packet.QueryReply.MAX_BYTES + " bytes for a response. Query less data at a time.";

@@ -63,7 +63,7 @@ public final class ReadIndexBatcher {
     }
 
     /** Resends all reads after a reconnect to the leader, because earlier requests or their responses are lost. */
-    public void askAgain() {
+    public void retryAll() {
         List<Consumer<Packet>> all = new ArrayList<>();
         for (Batch lost : inFlight) {
             all.addAll(lost.callbacks);

@@ -36,7 +36,7 @@ public final class ReadIndexHandler {
             return;
         }
         node.servesByLease();
-        node.tellCommitted();
+        node.flushCommitIndex();
         reply.accept(new Packet.ReadIndexReply(read.requestId(), index));
         if (lease.needsRenewal(nowNanos) && !isRenewing) {
             isRenewing = true;
@@ -47,13 +47,13 @@ public final class ReadIndexHandler {
     private void confirmWithQuorum(long requestId, Consumer<Packet> reply) {
         long roundTerm = node.term();
         long roundStartNanos = node.loop().nanoTime();
-        node.ask(Event.Read::new, outcome -> {
+        node.request(Event.Read::new, outcome -> {
             if (outcome instanceof Outcome.ReadIndex read) {
                 lease.extend(roundTerm, roundStartNanos);
-                node.tellCommitted();
+                node.flushCommitIndex();
                 reply.accept(new Packet.ReadIndexReply(requestId, read.index()));
             } else if (outcome instanceof Outcome.Refused refused) {
-                reply.accept(new Packet.Refused(requestId, node.refusals().refusal(refused)));
+                reply.accept(new Packet.Refused(requestId, node.rejections().of(refused)));
             }
         });
     }

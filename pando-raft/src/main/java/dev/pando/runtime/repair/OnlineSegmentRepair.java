@@ -233,7 +233,7 @@ final class OnlineSegmentRepair {
                 report("Found corruption in the log");
             }
             if (isReported) {
-                monitor.mended("Repaired log segment " + corruption.file() + ".");
+                monitor.repaired("Repaired log segment " + corruption.file() + ".");
             }
             repairs.remove(corruption.file());
             runNext();
@@ -243,7 +243,7 @@ final class OnlineSegmentRepair {
         private void report(String what) {
             if (!isReported) {
                 isReported = true;
-                monitor.note(
+                monitor.record(
                         MemberEvent.Kind.DAMAGED,
                         null,
                         what + ": " + corruption.file() + " at offset " + corruption.offset() + ".");

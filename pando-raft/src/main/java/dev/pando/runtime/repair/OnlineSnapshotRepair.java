@@ -104,7 +104,7 @@ final class OnlineSnapshotRepair {
             rounds.resetBackoff();
             conclusiveRounds = 0;
             roundsUntilRecheck = MAX_ROUNDS;
-            monitor.note(
+            monitor.record(
                     MemberEvent.Kind.DAMAGED,
                     null,
                     "The snapshot is corrupt and will be replaced: " + corruption.file() + " at offset "
@@ -132,10 +132,10 @@ final class OnlineSnapshotRepair {
     void onRequestedByPeer() {
         isRequestedByPeer = true;
         long now = node.loop().nanoTime();
-        if (node.leads() && now - nextTransferNanos >= 0) {
+        if (node.isLeader() && now - nextTransferNanos >= 0) {
             nextTransferNanos = now + TRANSFER_INTERVAL * node.config().electionTimeoutNanos();
             node.log().info("Transferring leadership: another member needs this member's snapshot, which is corrupt.");
-            node.ask(id -> new Event.Transfer(id, null), outcome -> {
+            node.request(id -> new Event.Transfer(id, null), outcome -> {
                 if (outcome instanceof Outcome.Refused refused) {
                     node.log().info("Could not transfer leadership: {}", refused.detail());
                 }
@@ -163,7 +163,7 @@ final class OnlineSnapshotRepair {
         if (!store.isDamaged()) {
             activeCorruption = null;
             isApplicationWaiting = false;
-            monitor.mended("Replaced the corrupt snapshot.");
+            monitor.repaired("Replaced the corrupt snapshot.");
             List<Runnable> all = List.copyOf(readers);
             readers.clear();
             all.forEach(Runnable::run);

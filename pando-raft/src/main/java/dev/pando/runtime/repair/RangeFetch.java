@@ -196,7 +196,7 @@ final class RangeFetch implements RepairConnection.Handler {
             try {
                 context.peers().addAll(Configuration.decode(entry.payload()).servers());
             } catch (IllegalArgumentException e) {
-                context.log().say(Level.DEBUG, e, "Could not decode the configuration in {}.", entry);
+                context.log().log(Level.DEBUG, e, "Could not decode the configuration in {}.", entry);
             }
         }
         entries.add(entry);

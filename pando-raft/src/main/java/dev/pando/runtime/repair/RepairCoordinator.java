@@ -71,12 +71,12 @@ public final class RepairCoordinator implements CorruptionListener {
     }
 
     @Override
-    public void isSnapshotWanted() {
+    public void onSnapshotRequested() {
         snapshots.onRequestedByPeer();
     }
 
     @Override
-    public void hasSnapshot() {
+    public void onNewSnapshot() {
         snapshots.onNewSnapshot();
         segments.onNewSnapshot();
     }

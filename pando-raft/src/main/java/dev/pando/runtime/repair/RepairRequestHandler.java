@@ -42,18 +42,18 @@ public final class RepairRequestHandler {
     /** Responds to a term query. See {@link SafeTermFinder}. */
     public void term(Connection connection, Packet.TermQuery query) {
         RaftCore core = node.core();
-        node.answer(
+        node.respond(
                 connection,
                 new Packet.TermReply(
                         query.requestId(),
                         core.term(),
-                        node.leads(),
+                        node.isLeader(),
                         core.lastIndex(),
                         core.commitIndex(),
                         core.committedConfiguration().index(),
                         core.possibleVoters(),
                         core.acquaintances()));
-        if (node.leads()) {
+        if (node.isLeader()) {
             node.propose(Proposal.noop()); // the requester is waiting for a commit that is made without it
         }
     }
@@ -77,7 +77,7 @@ public final class RepairRequestHandler {
         if (isUnchanged) {
             respond(connection, read, entries);
         } else {
-            node.answer(connection, notStored(read));
+            node.respond(connection, notStored(read));
         }
     }
 
@@ -85,8 +85,8 @@ public final class RepairRequestHandler {
         RaftCore core = node.core();
         boolean hasTermBefore = !entries.isEmpty() || read.fromIndex() == core.lastIndex() + 1;
         long termBefore = hasTermBefore ? core.termAt(read.fromIndex() - 1) : 0;
-        long leadsInTerm = node.leads() ? core.term() : 0;
-        node.answer(
+        long leadsInTerm = node.isLeader() ? core.term() : 0;
+        node.respond(
                 connection, new Packet.Stored(read.requestId(), termBefore, entries, core.lastIndex(), leadsInTerm));
     }
 

@@ -110,7 +110,7 @@ public final class StartupRepair {
      * Returns a future that completes when the log is repaired and all resources are released, so that the member can
      * start. It fails if the log cannot be repaired.
      */
-    public CompletableFuture<Void> whole() {
+    public CompletableFuture<Void> completion() {
         return completion;
     }
 

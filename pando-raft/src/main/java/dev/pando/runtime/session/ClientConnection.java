@@ -15,7 +15,7 @@ import java.util.function.ObjLongConsumer;
  * reading the log does not let a client append in another client's session, nor in a member's session, whose id is not
  * a digest.
  *
- * <p>{@link #heard} translates incoming packets; sending translates outgoing ones. Runs on the node's loop, except for
+ * <p>{@link #fromClient} translates incoming packets; sending translates outgoing ones. Runs on the node's loop, except for
  * packets that have no session.
  */
 public final class ClientConnection implements Connection {
@@ -59,7 +59,7 @@ public final class ClientConnection implements Connection {
     }
 
     /** Translates a packet from the client to log ids. */
-    public Packet heard(Packet packet) {
+    public Packet fromClient(Packet packet) {
         if (packet instanceof Packet.Append append) {
             return new Packet.Append(
                     use(append.session()),

@@ -70,7 +70,7 @@ public final class SessionTable {
     }
 
     /** Replaces this table's contents with a copy of the other's. */
-    public void become(SessionTable other) {
+    public void replaceWith(SessionTable other) {
         replaceAll(other.copy().sorted());
     }
 

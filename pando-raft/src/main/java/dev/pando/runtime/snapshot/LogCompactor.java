@@ -41,7 +41,7 @@ public final class LogCompactor {
     private long snapshotIndex;
 
     /** Takes a snapshot. Called on the snapshot loop. */
-    public interface Taking {
+    public interface SnapshotTask {
         /**
          * Writes the snapshot and makes it current.
          *
@@ -60,7 +60,7 @@ public final class LogCompactor {
     }
 
     /** A pending request for a snapshot. */
-    private record Request(long lastIndex, Taking taking, CompletableFuture<Void> done) {}
+    private record Request(long lastIndex, SnapshotTask task, CompletableFuture<Void> done) {}
 
     public LogCompactor(
             NodeContext node,
@@ -90,7 +90,7 @@ public final class LogCompactor {
      *
      * @param done completes on the callback loop
      */
-    public void begin(long lastIndex, Taking taking, CompletableFuture<Void> done) {
+    public void begin(long lastIndex, SnapshotTask task, CompletableFuture<Void> done) {
         if (lastIndex > node.appliedIndex()) {
             complete(
                     done,
@@ -99,7 +99,7 @@ public final class LogCompactor {
                             + node.appliedIndex() + ". Nothing has changed."));
             return;
         }
-        waiting.add(new Request(lastIndex, taking, done));
+        waiting.add(new Request(lastIndex, task, done));
         proceed();
     }
 
@@ -120,9 +120,9 @@ public final class LogCompactor {
      * Abandons written snapshots that are waiting for the log to become durable, because the disk is full. Such a
      * snapshot would wait forever if it occupied the space that the log needs. Called on the node's event loop.
      */
-    public void giveWay() {
+    public void abandonPendingSnapshots() {
         List<Request> usingSpace = waiting.stream()
-                .filter(request -> request.taking().usesDiskSpace())
+                .filter(request -> request.task().usesDiskSpace())
                 .toList();
         waiting.removeAll(usingSpace);
         usingSpace.forEach(request -> resources.loops().snapshots.execute(() -> abandon(request)));
@@ -130,8 +130,8 @@ public final class LogCompactor {
 
     private void abandon(Request request) {
         try {
-            request.taking().abandon();
-            node.loop().execute(listener::roomMade);
+            request.task().abandon();
+            node.loop().execute(listener::diskSpaceFreed);
             complete(
                     request.done(),
                     new NotDoneException("The snapshot up to index " + request.lastIndex()
@@ -144,7 +144,7 @@ public final class LogCompactor {
 
     private void take(Request request) {
         try {
-            if (request.taking().take(store.snapshots())) {
+            if (request.task().take(store.snapshots())) {
                 node.loop().execute(() -> compact(request.done()));
             } else {
                 complete(request.done(), null);
@@ -195,7 +195,7 @@ public final class LogCompactor {
             snapshotIndex = current.point().index();
             monitor.tookSnapshot(current);
         }
-        corruption.hasSnapshot();
+        corruption.onNewSnapshot();
         long upTo = Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));
         resources.loops().writer.execute(() -> {
             try {
@@ -203,7 +203,7 @@ public final class LogCompactor {
                 node.loop().execute(() -> {
                     if (!node.isStopped()) {
                         listener.compacted(base);
-                        listener.roomMade();
+                        listener.diskSpaceFreed();
                     }
                 });
                 complete(done, null);

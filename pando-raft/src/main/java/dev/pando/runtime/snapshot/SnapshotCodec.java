@@ -226,7 +226,7 @@ public final class SnapshotCodec {
         }
 
         /** Returns whether the snapshot holds state machines rather than events. Call after {@link #sessions}. */
-        public boolean isOfMachines() throws IOException {
+        public boolean hasStateMachines() throws IOException {
             int type = in.readUnsignedByte();
             if (type != TYPE_EVENTS && type != TYPE_MACHINES) {
                 throw new StorageException(

@@ -36,7 +36,7 @@ final class SnapshotFetcher {
     private final SnapshotListener listener;
     private final NodeResources resources;
     private final SnapshotSourceSelector sources = new SnapshotSourceSelector();
-    private final DiskFullBackoff diskFull = DiskFullBackoff.askedSeldom();
+    private final DiskFullBackoff diskFull = DiskFullBackoff.exponential();
     private final LogThrottle logThrottle;
 
     /** The member being fetched from; null if no fetch is in progress. */
@@ -84,8 +84,8 @@ final class SnapshotFetcher {
         minIndex = request.minIndex();
         MemberId current = source;
         if (current == null
-                && diskFull.isLacking()
-                && !diskFull.mayBeThere(node.loop().nanoTime())) {
+                && diskFull.isFull()
+                && !diskFull.isRetryDue(node.loop().nanoTime())) {
             return;
         }
         if (current == null) {
@@ -242,7 +242,7 @@ final class SnapshotFetcher {
                 if (receiver == download && !node.isStopped()) {
                     node.log().info("Received the snapshot up to index {}.", point.index());
                     sources.reset();
-                    diskFull.isThere();
+                    diskFull.recordSpaceAvailable();
                     listener.fetched(from, point);
                     end();
                 }
@@ -324,7 +324,7 @@ final class SnapshotFetcher {
     }
 
     private void onDiskFull(StorageFullException cause) {
-        diskFull.lacks(cause, node.loop().nanoTime());
+        diskFull.recordFailure(cause, node.loop().nanoTime());
         if (logThrottle.isDue()) {
             node.log().warn("Not enough disk space for the snapshot that this member needs: {}", cause.getMessage());
         }

@@ -54,7 +54,7 @@ public final class SnapshotInstaller {
     /** Loads the current snapshot, if there is one. Called when the member starts. */
     public void resume() {
         if (resources.store().snapshots().current() != null) {
-            applier.hold();
+            applier.suspend();
             load();
         }
     }
@@ -77,11 +77,11 @@ public final class SnapshotInstaller {
     /** Suspends applying, because the Raft core has reset the log to start after a snapshot. */
     public void begin(SnapshotPoint point) {
         pending = point;
-        applier.hold();
+        applier.suspend();
     }
 
     /** Returns whether a fetched snapshot is waiting to replace the log. No other may be fetched in that time. */
-    public boolean isUnderWay() {
+    public boolean isPending() {
         return pending != null;
     }
 
@@ -90,7 +90,7 @@ public final class SnapshotInstaller {
         SnapshotPoint point = pending;
         if (point != null && node.core().durableIndex() >= point.index()) {
             pending = null;
-            corruption.hasSnapshot();
+            corruption.onNewSnapshot();
             monitor.receivedSnapshot(Objects.requireNonNull(source), point);
             load();
         }
@@ -115,7 +115,7 @@ public final class SnapshotInstaller {
         loadsInFlight--;
         if (!node.isStopped() && pending == null && loadsInFlight == 0) {
             listener.installed(state);
-            applier.goOnAfter(state.point().index());
+            applier.resumeAfter(state.point().index());
         }
     }
 }

@@ -15,5 +15,5 @@ public interface SnapshotListener {
     void installed(AppliedState state);
 
     /** Files that the log no longer needs were deleted, so a write that failed on a full disk may succeed now. */
-    void roomMade();
+    void diskSpaceFreed();
 }

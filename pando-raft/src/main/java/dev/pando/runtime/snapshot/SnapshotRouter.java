@@ -47,8 +47,8 @@ public final class SnapshotRouter {
      * Serves a peer that is repairing its log at startup. That peer does not act as a member yet, so it is identified
      * only by the incarnation of its process.
      */
-    public void asked(Connection connection, long incarnation, Packet packet) {
-        serve(new MemberId(0, incarnation), packet, response -> node.answer(connection, response));
+    public void serveRepair(Connection connection, long incarnation, Packet packet) {
+        serve(new MemberId(0, incarnation), packet, response -> node.respond(connection, response));
     }
 
     private boolean serve(MemberId requester, Packet packet, Consumer<Packet> reply) {

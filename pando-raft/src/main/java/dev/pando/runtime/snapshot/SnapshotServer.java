@@ -87,7 +87,7 @@ final class SnapshotServer {
         }
         end(from);
         if (resources.store().snapshots().isDamaged()) {
-            corruption.isSnapshotWanted();
+            corruption.onSnapshotRequested();
             reply.accept(rejection(query.requestId(), "This member's snapshot is corrupt."));
             return;
         }

@@ -70,7 +70,7 @@ final class ClientResultSender {
     }
 
     private void reject(long session, MachineHaltedException halted) {
-        send.accept(session, new Packet.AppendRefused(session, 0, Rejections.refusal(halted), 0));
+        send.accept(session, new Packet.AppendRefused(session, 0, Rejections.of(halted), 0));
     }
 
     /** Queues a result. It is sent by the next {@link #flush} at the latest. */

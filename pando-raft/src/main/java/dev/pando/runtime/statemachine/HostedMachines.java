@@ -63,7 +63,7 @@ final class HostedMachines {
             if (reader != null) {
                 SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
                 loaded = AppliedState.of(reader.snapshot().point(), in.sessions());
-                if (!in.isOfMachines()) {
+                if (!in.hasStateMachines()) {
                     throw new InvalidDataException("The snapshot up to index "
                             + reader.snapshot().point().index()
                             + " holds events from an application-compacted log, so this cluster does not use state"

@@ -55,9 +55,9 @@ final class ResultWaiters {
     void applied(long session, long sequence, CommandOutcome<?> outcome) {
         CommittedCommands next = pending.peek();
         if (next != null) {
-            next.carriedOut(session, sequence, outcome);
+            next.applied(session, sequence, outcome);
             if (next.isSettled()) {
-                pending.remove().answerInto(completions);
+                pending.remove().drainCompletions(completions);
             }
         }
     }
@@ -65,7 +65,7 @@ final class ResultWaiters {
     /** Completes all commands up to an index that the state machines have applied. */
     void completeUpTo(long index) {
         for (CommittedCommands next = pending.peek(); next != null; next = pending.peek()) {
-            next.answerUpTo(index, machines.results(), completions);
+            next.completeUpTo(index, machines.results(), completions);
             if (!next.isSettled()) {
                 break;
             }
@@ -77,7 +77,7 @@ final class ResultWaiters {
     /** Completes the commands that were applied, and fails each of the others with its own exception instance. */
     void failPending(Supplier<RaftException> failure) {
         for (CommittedCommands commands : pending) {
-            commands.answerInto(completions);
+            commands.drainCompletions(completions);
             failFrom(commands, 0, failure);
         }
         pending.clear();
@@ -93,7 +93,7 @@ final class ResultWaiters {
 
     /** Fails the given commands at or after an index. The failures are dispatched with the next batch. */
     private void failFrom(CommittedCommands commands, long fromIndex, Supplier<RaftException> failure) {
-        for (PendingAppend<?> command : commands.giveUpFrom(fromIndex)) {
+        for (PendingAppend<?> command : commands.abandonFrom(fromIndex)) {
             completions.add(() -> command.fail(failure.get()));
         }
     }

@@ -79,7 +79,7 @@ public final class SnapshotScheduler {
     }
 
     /** A snapshot whose content is already on disk and that waits to be made current. */
-    private record Written(SnapshotStore.Writer writer) implements LogCompactor.Taking {
+    private record Written(SnapshotStore.Writer writer) implements LogCompactor.SnapshotTask {
         @Override
         public boolean take(SnapshotStore snapshots) throws IOException {
             try (writer) {
@@ -197,7 +197,7 @@ public final class SnapshotScheduler {
         }
         long takenBytes = logBytes;
         long takenEntries = entries;
-        LogCompactor.Taking task;
+        LogCompactor.SnapshotTask task;
         if (views.size() == machines.all().size()) {
             task = snapshots -> {
                 try (SnapshotStore.Writer writer = snapshots.create(point)) {
@@ -252,7 +252,7 @@ public final class SnapshotScheduler {
             node.loop().execute(() -> node.storageFailed(storage));
         } else {
             node.log()
-                    .say(
+                    .log(
                             Level.WARN,
                             failure,
                             "Failed to take a snapshot of the state machines; will retry later: {}",

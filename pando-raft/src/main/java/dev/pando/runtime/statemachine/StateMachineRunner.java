@@ -77,7 +77,7 @@ public final class StateMachineRunner implements CommandResultSource {
         this.reader = new MachineReader(resources, machines, halts, indexWaiters);
         this.snapshots = new SnapshotScheduler(node, resources, compactor, machines, halts);
         this.dispatcher = new EntryDispatcher(loop, resources.store(), corruption::found, failure -> node.log()
-                .say(Level.WARN, failure, "Failed to deliver entries to the state machines."));
+                .log(Level.WARN, failure, "Failed to deliver entries to the state machines."));
     }
 
     /** Starts loading the state machines, when the member starts. */
@@ -108,7 +108,7 @@ public final class StateMachineRunner implements CommandResultSource {
     }
 
     /** Registers this member's own committed commands, in log order and before their entries are delivered. */
-    public void claim(List<CommittedCommands> committed) {
+    public void awaitResults(List<CommittedCommands> committed) {
         loop.execute(() -> resultWaiters.add(committed));
     }
 
@@ -123,7 +123,7 @@ public final class StateMachineRunner implements CommandResultSource {
     }
 
     @Override
-    public void again(long session, Session.Run committed) {
+    public void resend(long session, Session.Run committed) {
         loop.execute(() -> clients.resend(session, committed));
     }
 

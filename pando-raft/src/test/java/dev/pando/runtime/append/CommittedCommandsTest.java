@@ -38,17 +38,17 @@ final class CommittedCommandsTest {
 
     @Test
     void eachCallerGetsTheOutcomeOfItsOwnCommand() {
-        claim.carriedOut(SESSION + 1, 21, outcome("another session's"));
-        claim.carriedOut(SESSION, 20, outcome("an earlier one's"));
-        claim.carriedOut(SESSION, 21, outcome("A"));
-        claim.carriedOut(SESSION, 22, new CommandOutcome<>(null, "No."));
-        claim.answerUpTo(102, kept, answers);
-        claim.carriedOut(SESSION, 23, outcome("C"));
+        claim.applied(SESSION + 1, 21, outcome("another session's"));
+        claim.applied(SESSION, 20, outcome("an earlier one's"));
+        claim.applied(SESSION, 21, outcome("A"));
+        claim.applied(SESSION, 22, new CommandOutcome<>(null, "No."));
+        claim.completeUpTo(102, kept, answers);
+        claim.applied(SESSION, 23, outcome("C"));
         assertThat(answered()).containsExactly("A", "CommandRejectedException", "waits", "waits");
         assertThat(claim.isSettled()).isFalse();
 
-        claim.carriedOut(SESSION, 24, outcome("D"));
-        claim.answerInto(answers);
+        claim.applied(SESSION, 24, outcome("D"));
+        claim.drainCompletions(answers);
 
         assertThat(answered()).containsExactly("A", "CommandRejectedException", "C", "D");
         assertThat(claim.isSettled()).isTrue();
@@ -56,25 +56,25 @@ final class CommittedCommandsTest {
 
     @Test
     void whatASnapshotCoversIsAnsweredFromWhatIsKept() {
-        claim.carriedOut(SESSION, 21, outcome("A"));
+        claim.applied(SESSION, 21, outcome("A"));
         kept.add(SESSION, 23, outcome("C").encode(TYPE.results()));
 
-        claim.answerUpTo(103, kept, answers);
+        claim.completeUpTo(103, kept, answers);
         assertThat(answered()).containsExactly("A", "OutcomeUnknownException", "C", "waits");
 
-        claim.carriedOut(SESSION, 24, outcome("D"));
-        claim.answerInto(answers);
+        claim.applied(SESSION, 24, outcome("D"));
+        claim.drainCompletions(answers);
         assertThat(answered()).containsExactly("A", "OutcomeUnknownException", "C", "D");
     }
 
     @Test
     void whatWasCarriedOutIsNotGivenUp() {
-        assertThat(claim.giveUpFrom(105)).isEmpty();
-        assertThat(claim.giveUpFrom(104)).isEqualTo(commands.subList(3, 4));
-        claim.carriedOut(SESSION, 21, outcome("A"));
+        assertThat(claim.abandonFrom(105)).isEmpty();
+        assertThat(claim.abandonFrom(104)).isEqualTo(commands.subList(3, 4));
+        claim.applied(SESSION, 21, outcome("A"));
 
-        assertThat(claim.giveUpFrom(0)).isEqualTo(commands.subList(1, 3));
-        claim.answerUpTo(104, kept, answers);
+        assertThat(claim.abandonFrom(0)).isEqualTo(commands.subList(1, 3));
+        claim.completeUpTo(104, kept, answers);
 
         assertThat(answered()).containsExactly("A", "waits", "waits", "waits");
         assertThat(claim.isSettled()).isTrue();

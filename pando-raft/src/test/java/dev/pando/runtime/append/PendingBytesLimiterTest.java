@@ -38,9 +38,9 @@ final class PendingBytesLimiterTest {
             });
 
     private PendingPayload pending(int bytes) {
-        assertThat(room.take(bytes)).isTrue();
+        assertThat(room.tryAcquire(bytes)).isTrue();
         PendingPayload append = new PendingPayload(room, new byte[1]);
-        append.holds(bytes);
+        append.setReservedBytes(bytes);
         return append;
     }
 
@@ -64,7 +64,7 @@ final class PendingBytesLimiterTest {
     @Test
     void whoAppendsAgainAsSoonAsOneHasEndedFindsItsRoom() {
         PendingPayload append = pending(ROOM_BYTES);
-        CompletableFuture<Boolean> next = append.thenApply(where -> room.take(ROOM_BYTES));
+        CompletableFuture<Boolean> next = append.thenApply(where -> room.tryAcquire(ROOM_BYTES));
         append.complete(WHERE);
         assertThat(next).isCompletedWithValue(true);
     }
@@ -131,10 +131,10 @@ final class PendingBytesLimiterTest {
     @Test
     void whatIsLargerThanTheRoomGetsInAlone() throws Exception {
         PendingPayload large = pending(3 * ROOM_BYTES);
-        assertThat(room.take(1)).isFalse();
+        assertThat(room.tryAcquire(1)).isFalse();
         assertThat(room.await(1, System.nanoTime())).isFalse();
         large.complete(WHERE);
-        assertThat(room.take(ROOM_BYTES)).isTrue();
+        assertThat(room.tryAcquire(ROOM_BYTES)).isTrue();
     }
 
     @Test
@@ -151,7 +151,7 @@ final class PendingBytesLimiterTest {
         FutureTask<Boolean> waiting = waitingForRoom();
         room.close();
         assertThat(waiting.get(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(room.take(ROOM_BYTES))
+        assertThat(room.tryAcquire(ROOM_BYTES))
                 .as("to be told that the log is closed")
                 .isTrue();
     }

@@ -76,7 +76,7 @@ class ReadIndexBatcherTest {
         for (int i = 0; i < 2 * PATIENCE; i++) {
             questions.tick();
         }
-        questions.askAgain();
+        questions.retryAll();
         answer(1, 6);
         assertThat(told).containsExactly("a 6");
     }
@@ -86,13 +86,13 @@ class ReadIndexBatcherTest {
         read("a");
         read("b");
         read("c");
-        questions.askAgain();
+        questions.retryAll();
         assertThat(put).hasSize(3);
         answer(0, 5); // came after all, and is nobody's
         assertThat(told).isEmpty();
         answer(2, 6);
         assertThat(told).containsExactly("a 6", "b 6", "c 6");
-        questions.askAgain();
+        questions.retryAll();
         assertThat(put).hasSize(3);
     }
 }

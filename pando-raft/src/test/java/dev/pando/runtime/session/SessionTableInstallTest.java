@@ -39,7 +39,7 @@ final class SessionTableInstallTest {
     void theLimitCountsOnlyTheSessionsOfTheSnapshot(int sessionsBefore) {
         SessionTable table = open(new SessionTable(), 1, sessionsBefore);
 
-        table.become(SessionTable.of(open(new SessionTable(), 1, 3_000).sorted()));
+        table.replaceWith(SessionTable.of(open(new SessionTable(), 1, 3_000).sorted()));
 
         assertEvictsExactlyAtTheLimit(table);
     }
@@ -52,7 +52,7 @@ final class SessionTableInstallTest {
     @Test
     void installedSessionsExpire() {
         SessionTable table = new SessionTable();
-        table.become(open(new SessionTable(), 1, 2));
+        table.replaceWith(open(new SessionTable(), 1, 2));
 
         table.expire(TTL_MS - 1);
         assertThat(table.size()).isEqualTo(2);

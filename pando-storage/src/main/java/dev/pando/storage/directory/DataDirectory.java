@@ -301,13 +301,13 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Scans a group's whole log in order to repair it. The group must stay closed during the repair.
      *
-     * @throws StorageException for the same reasons as {@link OfflineLogRepair#examine}
+     * @throws StorageException for the same reasons as {@link OfflineLogRepair#scan}
      */
     public LogRepair examineGroup(long group) throws IOException {
         if (open.containsKey(group)) {
             throw new IllegalStateException("Group " + group + " cannot be examined while it is open.");
         }
-        return OfflineLogRepair.examine(disk, groupFolder(directory, group), group, options);
+        return OfflineLogRepair.scan(disk, groupFolder(directory, group), group, options);
     }
 
     /**

@@ -61,7 +61,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     }
 
     /** Returns whether a group has any snapshot files, intact or not. */
-    public static boolean areIn(Disk disk, Path groupFolder) throws IOException {
+    public static boolean existIn(Disk disk, Path groupFolder) throws IOException {
         return !SnapshotDirectory.list(disk, SnapshotNames.folder(groupFolder)).isEmpty();
     }
 

@@ -57,7 +57,7 @@ final class LogOpener {
         Path groupFolder = directory.groupFolder();
         boolean hasVote = disk.exists(VoteFile.in(groupFolder));
         List<Long> sequences = directory.sequences();
-        boolean hasSnapshots = FileSnapshotStore.areIn(disk, groupFolder);
+        boolean hasSnapshots = FileSnapshotStore.existIn(disk, groupFolder);
         checkHasVote(hasVote, !sequences.isEmpty() || hasSnapshots, mustExist);
         if (!hasVote) {
             disk.createDirectories(log);
@@ -129,7 +129,7 @@ final class LogOpener {
     }
 
     private void createFirst(VoteFile vote, boolean mustExist) throws IOException {
-        if (vote.log().sequence() > 0 || FileSnapshotStore.areIn(disk, directory.groupFolder())) {
+        if (vote.log().sequence() > 0 || FileSnapshotStore.existIn(disk, directory.groupFolder())) {
             throw CorruptLogException.missing(log, "the log's files are missing, although this member has run before.");
         }
         if (mustExist) {

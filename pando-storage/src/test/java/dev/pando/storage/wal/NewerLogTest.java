@@ -110,8 +110,8 @@ class NewerLogTest {
     void itIsNotMendedEither() throws IOException {
         MemoryDisk disk = raised(30);
         disk.flip(GROUP.resolve("log/0000000000000002.log"), 5000, 1);
-        assertUnchanged(disk, TOO_NEW, () -> OfflineLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(1)));
-        assertThat(OfflineLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(2))
+        assertUnchanged(disk, TOO_NEW, () -> OfflineLogRepair.scan(disk, GROUP, LogModel.GROUP, knowing(1)));
+        assertThat(OfflineLogRepair.scan(disk, GROUP, LogModel.GROUP, knowing(2))
                         .next())
                 .isNotNull();
     }
@@ -130,7 +130,7 @@ class NewerLogTest {
         String refusal = "Entry 4 of the log cannot be read. The record has the unknown kind 9: a newer version of "
                 + "Pando wrote it. Run the version of Pando that wrote it, or a newer one.";
         assertUnchanged(disk, refusal, () -> open(disk, 1));
-        assertUnchanged(disk, refusal, () -> OfflineLogRepair.examine(disk, GROUP, LogModel.GROUP, knowing(1)));
+        assertUnchanged(disk, refusal, () -> OfflineLogRepair.scan(disk, GROUP, LogModel.GROUP, knowing(1)));
         assertThat(SegmentVerifier.of(disk, GROUP.resolve("log"), LogModel.GROUP, 1)
                         .findings())
                 .singleElement()

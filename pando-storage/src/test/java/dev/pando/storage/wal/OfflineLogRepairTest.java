@@ -68,7 +68,7 @@ public class OfflineLogRepairTest {
     }
 
     public static LogRepair examine(MemoryDisk disk) throws IOException {
-        return OfflineLogRepair.examine(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options());
+        return OfflineLogRepair.scan(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options());
     }
 
     /** How many times the other one had to be asked. */

@@ -103,7 +103,7 @@ class RepairByLeaderTest {
     }
 
     private static LogRepair examine(MemoryDisk disk) throws IOException {
-        return OfflineLogRepair.examine(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options());
+        return OfflineLogRepair.scan(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options());
     }
 
     /** @return false if the leader has dropped what is asked for */

@@ -261,7 +261,7 @@ public final class Machine {
         try {
             whole = new MemberBootstrap(begun, options(new Admission(via, false, null)))
                     .repair(address(), via)
-                    .whole();
+                    .completion();
         } catch (RaftException e) {
             whole = CompletableFuture.failedFuture(e);
         }

@@ -5,7 +5,7 @@ import dev.pando.core.entry.LogEntry;
 /** Frame size limits, which are checked before memory is allocated for a frame. */
 public final class FrameBound {
     /** The limit for a handshake frame, excluding the length field. */
-    public static final int GREETING_BYTES = 4 << 10;
+    public static final int HANDSHAKE_BYTES = 4 << 10;
 
     /** The size of a batch, in addition to one entry of the maximum size. */
     public static final int BATCH_BYTES = 8 << 20;

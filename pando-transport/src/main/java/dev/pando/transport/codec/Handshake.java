@@ -74,7 +74,7 @@ public final class Handshake {
             body.write(counter);
             int length = FrameCodec.LENGTH_BYTES + FrameCodec.HEADER_BYTES + (int) counter.count();
             ByteArrayOutputStream bytes = new ByteArrayOutputStream(MAGIC.length + length);
-            BufferedOutput out = new BufferedOutput(bytes, FrameBound.GREETING_BYTES);
+            BufferedOutput out = new BufferedOutput(bytes, FrameBound.HANDSHAKE_BYTES);
             out.bytes(MAGIC, 0, MAGIC.length);
             FrameCodec.header(length, 0, type, out);
             body.write(out);

@@ -190,12 +190,12 @@ final class IncomingConnection implements HandshakeSlots.Pending {
 
     /** @return null if the handshake was rejected */
     private @Nullable Accepted handshake(InputStream stream) throws IOException, WireFormatException {
-        FrameInput in = new FrameInput(stream, FrameBound.GREETING_BYTES);
+        FrameInput in = new FrameInput(stream, FrameBound.HANDSHAKE_BYTES);
         byte[] magic = Handshake.magic();
         if (!Arrays.equals(in.bytes(magic.length), magic)) {
             return rejectProtocol(ForeignProtocol.UNKNOWN);
         }
-        byte[] frame = in.frame(FrameBound.GREETING_BYTES);
+        byte[] frame = in.frame(FrameBound.HANDSHAKE_BYTES);
         if (frame == null) {
             return null;
         }

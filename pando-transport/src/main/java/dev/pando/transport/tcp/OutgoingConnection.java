@@ -134,7 +134,7 @@ final class OutgoingConnection {
                 input = tls.input();
                 output = tls.output();
             }
-            in = new FrameInput(input, FrameBound.GREETING_BYTES);
+            in = new FrameInput(input, FrameBound.HANDSHAKE_BYTES);
             output.write(Handshake.encode(hello));
             verdict = verdict(in);
         } finally {
@@ -165,7 +165,7 @@ final class OutgoingConnection {
         if (!Arrays.equals(in.bytes(magic.length), magic)) {
             throw new WireFormatException("Its response does not start with Pando's handshake.");
         }
-        byte[] frame = in.frame(FrameBound.GREETING_BYTES);
+        byte[] frame = in.frame(FrameBound.HANDSHAKE_BYTES);
         if (frame == null) {
             throw new EOFException("The peer closed the connection without responding to the handshake.");
         }

@@ -129,7 +129,7 @@ final class TlsLayer {
         try {
             threads.start("pando-tls", () -> {
                 try {
-                    if (files.refreshAnew()) {
+                    if (files.refreshAndRetry()) {
                         recheckPeers();
                     }
                 } finally {

@@ -75,7 +75,7 @@ public final class CredentialFiles {
     }
 
     /** Like {@link #refresh}, but also retries unusable contents: a certificate may have become valid since. */
-    public boolean refreshAnew() {
+    public boolean refreshAndRetry() {
         lock.lock();
         try {
             rejected = null;

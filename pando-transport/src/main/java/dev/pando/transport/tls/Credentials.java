@@ -112,7 +112,7 @@ public final class Credentials {
     }
 
     /** Like {@link #accept}, but also admits clients without a certificate, which must authenticate another way. */
-    public SSLEngine acceptAnybody() {
+    public SSLEngine acceptOptionalClientAuth() {
         SSLEngine engine = accept();
         engine.setWantClientAuth(true);
         return engine;

@@ -70,7 +70,7 @@ final class HandshakeTest {
     void aGreetingFitsItsBoundHoweverLongTheReason() throws WireFormatException {
         Verdict.Refusal refusal = new Verdict.Refusal(Verdict.Code.OPTIONS, "no ".repeat(10_000));
         byte[] greeting = Handshake.encode(refusal);
-        assertThat(greeting.length).isLessThan(FrameBound.GREETING_BYTES);
+        assertThat(greeting.length).isLessThan(FrameBound.HANDSHAKE_BYTES);
         Verdict decoded = Handshake.decodeVerdict(OFFER, content(greeting));
         assertThat(decoded).isEqualTo(new Verdict.Refusal(Verdict.Code.OPTIONS, "no ".repeat(333) + "n"));
     }

@@ -97,7 +97,7 @@ final class BadInputTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, FrameBound.GREETING_BYTES + 1, 8, 0})
+    @ValueSource(ints = {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, FrameBound.HANDSHAKE_BYTES + 1, 8, 0})
     void aGreetingOfImpossibleLengthIsClosed(int length) throws IOException, InterruptedException {
         try (LoopbackServer server = new LoopbackServer(patient());
                 RawPeer stranger = RawPeer.connect(server.port())) {

@@ -44,7 +44,7 @@ final class RawPeer implements AutoCloseable {
         peer.say(Handshake.encode(Hello.client(ClusterId.UNKNOWN)));
         peer.in.bytes(Handshake.magic().length);
         try {
-            peer.in.frame(FrameBound.GREETING_BYTES);
+            peer.in.frame(FrameBound.HANDSHAKE_BYTES);
         } catch (WireFormatException e) {
             throw new AssertionError(e);
         }

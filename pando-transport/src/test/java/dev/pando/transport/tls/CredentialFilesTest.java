@@ -138,7 +138,7 @@ final class CredentialFilesTest {
         TestAuthority.Issued next = AUTHORITY.member();
         TestAuthority.write(options.certificate(), next.certificate());
         assertThat(files.refresh()).isFalse(); // the key is still the old one
-        assertThat(files.refreshAnew()).isFalse();
+        assertThat(files.refreshAndRetry()).isFalse();
         assertThat(files.current()).isSameAs(first);
 
         TestAuthority.write(options.key(), next.key());

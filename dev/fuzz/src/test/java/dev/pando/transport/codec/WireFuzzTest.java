@@ -56,7 +56,7 @@ final class WireFuzzTest {
         Allocation.bounded(content.length, () -> {
             try {
                 Verdict verdict = Handshake.decodeVerdict(OFFER, content);
-                assertThat(Handshake.encode(verdict)).hasSizeLessThan(FrameBound.GREETING_BYTES);
+                assertThat(Handshake.encode(verdict)).hasSizeLessThan(FrameBound.HANDSHAKE_BYTES);
             } catch (WireFormatException expected) {
                 // and nothing else
             }

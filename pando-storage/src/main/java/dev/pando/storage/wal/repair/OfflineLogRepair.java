@@ -58,7 +58,7 @@ public final class OfflineLogRepair implements LogRepair {
      * @param groupFolder the group's directory
      * @throws CorruptLogException if the corruption cannot be repaired from other members
      */
-    public static OfflineLogRepair examine(Disk disk, Path groupFolder, long group, LogOptions options)
+    public static OfflineLogRepair scan(Disk disk, Path groupFolder, long group, LogOptions options)
             throws IOException {
         return new OfflineLogRepair(new LogDirectory(disk, groupFolder, group, options));
     }

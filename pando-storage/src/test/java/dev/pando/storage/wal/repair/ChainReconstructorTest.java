@@ -180,7 +180,7 @@ class ChainReconstructorTest {
         for (Path path : stored.segments()) {
             MemoryDisk disk = overwritten(stored, path, 0, 1);
             LogOptions larger = Damage.options().withSegmentBytes(4 * Damage.SEGMENT_BYTES);
-            assertThat(OfflineLogRepair.examine(disk, Damage.DIRECTORY, LogModel.GROUP, larger)
+            assertThat(OfflineLogRepair.scan(disk, Damage.DIRECTORY, LogModel.GROUP, larger)
                             .next())
                     .isNull();
             isWhole(disk, stored.entries(), path.toString());
@@ -371,7 +371,7 @@ class ChainReconstructorTest {
             ByteBuffer block = ByteBuffer.wrap(stored.bytes(stored.active()), 2 * SegmentHeader.BLOCK_BYTES, 64);
             beginsBlock |= FrameHeader.unverifiedHeadLength(block.slice(), 0, 64 << 10) > 0;
             MemoryDisk disk = overwritten(stored, stored.active(), 0, SegmentHeader.BLOCK_BYTES + 100);
-            repair(OfflineLogRepair.examine(disk, Damage.DIRECTORY, LogModel.GROUP, large), having(entries));
+            repair(OfflineLogRepair.scan(disk, Damage.DIRECTORY, LogModel.GROUP, large), having(entries));
             isWhole(disk, entries, "a first frame with " + length + " bytes");
         }
         assertThat(beginsBlock).isTrue();
@@ -395,7 +395,7 @@ class ChainReconstructorTest {
             }
             Damage.Stored stored = new Damage.Stored(written.files(), entries);
             MemoryDisk disk = overwritten(stored, stored.segments().get(0), 0, SegmentHeader.BLOCK_BYTES + 100);
-            repair(OfflineLogRepair.examine(disk, Damage.DIRECTORY, LogModel.GROUP, options), having(entries));
+            repair(OfflineLogRepair.scan(disk, Damage.DIRECTORY, LogModel.GROUP, options), having(entries));
             try (LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, options, true)) {
                 int base = (int) store.baseIndex();
                 begunLater += base;

@@ -30,7 +30,7 @@ final class CallerIdentifier {
             return Optional.empty();
         }
         int length = ByteBuffer.wrap(beginning).getInt(MAGIC.length);
-        if (length < FrameCodec.HEADER_BYTES || length > FrameBound.GREETING_BYTES) {
+        if (length < FrameCodec.HEADER_BYTES || length > FrameBound.HANDSHAKE_BYTES) {
             return Optional.of(Caller.CLIENT);
         }
         int end = FRAME_OFFSET + length;
