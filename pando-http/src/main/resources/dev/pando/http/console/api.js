@@ -1,11 +1,11 @@
-// The member's HTTP server, as docs/reference/http.md describes it. Every answer has a bound in time and bytes.
+// Client for the member's HTTP API (docs/reference/http.md). Requests have a timeout, and streamed responses a size limit.
 
 const TOKEN = "pando-token";
 const READ_LIMIT_MS = 8_000;
 export const UNAUTHORIZED = 401;
 const ORDER_LIMIT_MS = 120_000;
 
-/** Why something was not done, in the server's words; `status` is 0 where there was no answer. */
+/** A failed request, with the server's problem details. `status` is 0 if there was no response. */
 export class Problem extends Error {
   constructor({ status = 0, title, detail = "", whatToDo = "", mayHaveTakenEffect = false }) {
     super(detail || title);
@@ -13,19 +13,19 @@ export class Problem extends Error {
   }
 }
 
-/** The token lives as long as the tab. */
+/** The bearer token, kept until the tab is closed. */
 export const token = {
   get: () => sessionStorage.getItem(TOKEN),
   set: (value) => (value ? sessionStorage.setItem(TOKEN, value) : sessionStorage.removeItem(TOKEN)),
 };
 
-/** What the leader says of the cluster; where none answers, what this member knows. */
+/** Fetches the leader's status of the cluster, or this member's own if no leader responds. */
 export const clusterStatus = () => json("GET", "status");
 
-/** What this member knows itself, without asking anybody. */
+/** Fetches this member's own status, without contacting the leader. */
 export const ownStatus = () => json("GET", "status?local=true");
 
-/** What has happened after an event that is known. */
+/** Fetches the events that follow the given event id. */
 export const eventsAfter = async (id) => (await all(await send("GET", "events", null, { "Last-Event-ID": id }), 4 << 20)).found;
 
 export const remove = (id) => json("DELETE", `members/${id}`);
@@ -34,9 +34,9 @@ export const demote = (id, rosterIndex) => json("POST", "reconfiguration", { dem
 export const transfer = (id) => json("POST", "leadership", { to: id });
 
 /**
- * Committed entries from an index on.
+ * Fetches committed entries, starting at an index.
  *
- * @returns {Promise<{entries: object[], whole: boolean}>} not whole where they would be more than so many bytes
+ * @returns {Promise<{entries: object[], whole: boolean}>} `whole` is false if the response was cut off at `maxBytes`
  */
 export async function entries(from, limit, maxBytes) {
   const { found, whole } = await all(await send("GET", `log?from=${from}&limit=${limit}`), maxBytes);
@@ -72,7 +72,7 @@ async function send(method, path, body, headers = {}) {
     });
   }
   if (response.status === UNAUTHORIZED) {
-    token.set(null); // a wrong one that is sent every second has the server look at none
+    token.set(null); // resending a wrong token every second would make the server reject all tokens
   }
   if (!response.ok) {
     throw await problem(response);
@@ -85,7 +85,7 @@ async function problem(response) {
   return new Problem({ title: `The member returned HTTP status ${response.status}`, ...told, status: response.status });
 }
 
-/** The objects of an NDJSON body; not `whole` where it breaks off after so many bytes. */
+/** Parses an NDJSON body. `whole` is false if reading stopped after `maxBytes`. */
 async function all(response, maxBytes) {
   const reader = response.body.getReader();
   const decoder = new TextDecoder();

@@ -1,16 +1,17 @@
-// The charts, drawn by uPlot (https://github.com/leeoniya/uPlot), which its own script puts into `window`: nothing else waits for that.
+// Charts, drawn with uPlot (https://github.com/leeoniya/uPlot). A separate script defines `window.uPlot`, so the rest of
+// the page does not wait for it to load.
 
 import { el, keep, say, set } from "./dom.js";
 
 const HEIGHT = 150;
-const SHORTEST = 60; // seconds that a chart shows from the beginning on
+const SHORTEST = 60; // the minimum time range of a chart, in seconds
 const TOGETHER = "all charts";
 
-/** What the figures at the side may go up by. */
+/** The allowed intervals between ticks on the y-axis. */
 export const DECIMAL = Array.from({ length: 13 }, (_, i) => [1, 2, 5].map((step) => step * 10 ** i)).flat();
 export const BINARY = Array.from({ length: 45 }, (_, i) => 2 ** i);
 
-/** A chart with a legend that tells the latest figures, or those under the pointer. */
+/** A chart whose legend shows the values under the pointer, or else the latest values. */
 export class Chart {
   #legend;
   #plot;
@@ -20,7 +21,7 @@ export class Chart {
   #chart = null;
   #marks = [];
 
-  /** @param {(figure: number | null) => string} format of the figures */
+  /** @param {(figure: number | null) => string} format formats a value */
   constructor(figure, format, steps = DECIMAL) {
     this.#legend = figure.querySelector(".legend");
     this.#plot = figure.querySelector(".plot");
@@ -32,7 +33,7 @@ export class Chart {
 
   /**
    * @param {{name: string, label: string, colour: number}[]} lines
-   * @param {number[]} marks times at which somebody began to lead
+   * @param {number[]} marks the times of leader changes
    */
   show(series, lines, marks) {
     this.#marks = marks;
@@ -120,7 +121,7 @@ export class Chart {
   }
 }
 
-/** Every minute, or where there are few, every 20 seconds. */
+/** Returns the ticks of the time axis: one per minute, or one every 20 seconds for a short range. */
 function steps(min, max) {
   const step = max - min > 150 ? 60 : 20;
   return Array.from({ length: Math.floor((max - min) / step) + 1 }, (_, i) => max - i * step).reverse();

@@ -1,20 +1,20 @@
-// What is wrong, in plain words, the worst first, and what to do about it.
+// Describes the cluster's problems and their remedies, most severe first.
 
 import { counted, span } from "./format.js";
 import { answers, votes } from "./member.js";
 import { majority } from "./quorum.js";
 
-/** For so long is told what has failed. */
+/** How long a failure event is reported as a problem. */
 const RECENT_MS = 10 * 60_000;
 
-/** More entries than this behind, and a voter is not "nearly there" but slow. */
+/** A voter that lags by more entries than this is reported as slow. */
 const FAR_BEHIND = 100_000;
 
 /**
- * @param {object} status what the leader says, or else the member that serves the page
- * @param {object} own what the member that serves the page says of itself
- * @param {Map<string, string>} called the members' names
- * @param {object[]} events what the member that serves the page has seen
+ * @param {object} status the leader's status, or else that of the member that serves the page
+ * @param {object} own the local status of the member that serves the page
+ * @param {Map<string, string>} called the members' display names, by id
+ * @param {object[]} events the events recorded by the member that serves the page
  * @returns {{level: "bad" | "warning", title: string, detail: string, remedy: string}[]}
  */
 export function troubles(status, own, called, events) {
@@ -27,7 +27,7 @@ export function troubles(status, own, called, events) {
   ];
 }
 
-/** In a sentence: who leads, and what the cluster can bear. */
+/** Describes which member leads and how many voter failures the cluster tolerates. */
 export function summary(status, called) {
   const voters = status.members.filter(votes).length;
   const leader = status.leader === null ? "There is no leader" : `${called.get(status.leader) ?? "A member"} is the leader`;
@@ -80,7 +80,7 @@ function noQuorum(status, called) {
   ];
 }
 
-/** @param {Map<string, object>} machines by the member that they are of */
+/** @param {Map<string, object>} machines the state machine status, by member id */
 function halted(machines, called) {
   return [...machines]
     .filter(([, each]) => each && each.haltedIndex !== 0)
@@ -122,7 +122,7 @@ const FAILURES = new Map([
   ["full-disk", "The disk of this member is or was full"],
 ]);
 
-/** The latest failure that the member has noted, of its disk for instance. */
+/** Reports the member's latest failure event, such as a full disk, if it is recent. */
 function failed(events) {
   const latest = events.findLast((event) => FAILURES.has(event.type));
   if (latest === undefined || Date.now() - Date.parse(latest.at) > RECENT_MS) {

@@ -1,9 +1,9 @@
-// Questions to whoever is at the page. The browser's own dialogs keep the focus, and end with Escape.
+// Modal dialogs. They use the native dialog element, which traps the focus and closes on Escape.
 
 import { el, say } from "./dom.js";
 
 /**
- * Asks before something is done, does it, and tells what came of it: the dialog stays until it is done or refused.
+ * Asks for confirmation, then runs an admin operation. The dialog closes on success and shows the error on failure.
  *
  * @param {{title: string, text: string[], verb: string, danger?: boolean, act: () => Promise<void>}} order
  */
@@ -29,13 +29,13 @@ export function confirmOrder({ title, text, verb, danger = false, act }) {
   (danger ? cancel : go).focus();
 }
 
-/** A server's problem as a person reads it. */
+/** Formats a failed request for display. */
 export function inWords(problem) {
   const doubt = problem.mayHaveTakenEffect ? "The operation may still have taken effect. Check before you retry." : "";
   return [problem.detail || problem.title || problem.message, problem.whatToDo, doubt].filter(Boolean).join(" ");
 }
 
-/** Shows a command to be run elsewhere. */
+/** Shows a shell command for the user to copy. */
 export function showCommand(title, text, command, notes) {
   const code = el("code", { tabindex: 0 }, command);
   const copy = el("button", { type: "button", class: "primary" }, "Copy");
@@ -45,7 +45,7 @@ export function showCommand(title, text, command, notes) {
       await navigator.clipboard.writeText(command);
       say(copy, "Copied");
     } catch {
-      say(copy, "Selected: press Ctrl+C"); // browsers hand out the clipboard on loopback and under TLS alone
+      say(copy, "Selected: press Ctrl+C"); // browsers allow clipboard access only on loopback or over TLS
     }
   });
   const close = el("button", { type: "button", click: () => dialog.close() }, "Close");
@@ -53,7 +53,7 @@ export function showCommand(title, text, command, notes) {
   copy.focus();
 }
 
-/** Asks for the token; `given` gets it, or nothing where it is to be forgotten. */
+/** Prompts for the token and passes it to `given`, which is not called if the user cancels. */
 export function askToken(reason, given) {
   const input = el("input", { type: "password", name: "token", autocomplete: "current-password", required: true, "aria-label": "Token", spellcheck: "false" });
   const submit = (event) => {

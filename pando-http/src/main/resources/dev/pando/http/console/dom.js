@@ -1,13 +1,13 @@
-// Makes and changes elements. Whatever comes from the cluster goes in as text, never as markup.
+// Creates and updates DOM elements. Cluster data is always inserted as text, never as markup.
 
 const SVG = "http://www.w3.org/2000/svg";
 
-/** An HTML element; children are elements or text. */
+/** Creates an HTML element. Children are elements or text. */
 export function el(tag, attributes = {}, ...children) {
   return fill(document.createElement(tag), attributes, children);
 }
 
-/** An SVG element. */
+/** Creates an SVG element. */
 export function svg(tag, attributes = {}, ...children) {
   return fill(document.createElementNS(SVG, tag), attributes, children);
 }
@@ -24,7 +24,7 @@ function fill(node, attributes, children) {
   return node;
 }
 
-/** Sets an attribute if it is not so yet, or takes it away: what does not change costs no layout. */
+/** Sets an attribute, or removes it for null, false or undefined. Skips an unchanged value to avoid a layout. */
 export function set(node, name, value) {
   if (value === null || value === false || value === undefined) {
     node.removeAttribute(name);
@@ -33,7 +33,7 @@ export function set(node, name, value) {
   }
 }
 
-/** Sets the text if it is another: screen readers hear only what is new. */
+/** Sets the text only if it changed, so that screen readers do not announce it again. */
 export function say(node, text) {
   if (node.textContent !== text) {
     node.textContent = text;
@@ -41,13 +41,13 @@ export function say(node, text) {
 }
 
 /**
- * Makes the children of a node those of the items, in order. Who stays is changed in place, so that focus, selection and
- * transitions live on.
+ * Reconciles a node's children with the items, by key and in order. Existing children are updated in place, which
+ * preserves focus, selection and transitions.
  */
 export function keep(parent, items, keyOf, create, update) {
   const keys = items.map((item) => String(keyOf(item)));
   const former = new Map([...parent.children].map((child) => [child.dataset.key, child]));
-  former.forEach((child, key) => keys.includes(key) || child.remove()); // first, so that nobody who stays is moved for them
+  former.forEach((child, key) => keys.includes(key) || child.remove()); // remove first, so that the remaining children need not move
   let place = parent.firstElementChild;
   items.forEach((item, i) => {
     const child = former.get(keys[i]) ?? create(item);

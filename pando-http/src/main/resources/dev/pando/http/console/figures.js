@@ -1,4 +1,4 @@
-// The charts, and which figures of a status each of them shows.
+// Selects the metrics of a status that each chart shows.
 
 import { BINARY, Chart } from "./charts.js";
 import { brief, bytes, micros } from "./format.js";
@@ -12,7 +12,7 @@ const LATENCIES = [
   { name: "sync50", label: "sync p50", colour: 3, of: (vitals) => vitals.writes.sync.p50Micros },
 ];
 
-/** Colours in an order in which neighbours are easy to tell apart. */
+/** Colour numbers, ordered so that adjacent colours are easy to distinguish. */
 const APART = [0, 2, 4, 5, 6, 7, 1, 3];
 
 export class Figures {
@@ -25,13 +25,13 @@ export class Figures {
   #lag = new Chart(document.getElementById("lag"), brief);
   #size = new Chart(document.getElementById("size"), bytes, BINARY);
 
-  /** How many are appended a second, as last added. */
+  /** Entries committed per second, as of the latest sample. */
   perSecond = null;
 
   /**
-   * Adds what is so now.
+   * Adds a sample at the current time.
    *
-   * @param own what the member that serves the page says of itself
+   * @param own the local status of the member that serves the page
    */
   add(status, own) {
     const now = performance.now();
@@ -48,7 +48,7 @@ export class Figures {
     this.#series.add(Date.now() / 1_000, figures);
   }
 
-  /** @param {number[]} marks when somebody began to lead, in seconds */
+  /** @param {number[]} marks the times of leader changes, in seconds */
   show(status, called, marks) {
     this.#rate.show(this.#series, [{ name: "rate", label: "", colour: 0 }], marks);
     this.#latency.show(this.#series, LATENCIES, marks);

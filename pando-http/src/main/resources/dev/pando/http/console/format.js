@@ -1,4 +1,4 @@
-// Numbers as people read them.
+// Formats numbers for display.
 
 const WHOLE = new Intl.NumberFormat("en");
 const SHORT = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
@@ -14,7 +14,7 @@ export function brief(number) {
   return number === null ? UNKNOWN : SHORT.format(number);
 }
 
-/** "1 entry", "2,000 entries". */
+/** Formats a count with its noun: "1 entry", "2,000 entries". */
 export function counted(number, one, many) {
   return `${WHOLE.format(number)} ${number === 1 ? one : many}`;
 }
@@ -31,7 +31,7 @@ export function bytes(number) {
   return `${digits(number)} ${UNITS[unit]}`;
 }
 
-/** What takes microseconds to seconds. */
+/** Formats a latency given in microseconds as µs, ms or s. */
 export function micros(number) {
   if (!number) {
     return number === 0 ? "0" : UNKNOWN;
@@ -42,7 +42,7 @@ export function micros(number) {
   return number < 1_000_000 ? `${digits(number / 1_000)} ms` : `${digits(number / 1_000_000)} s`;
 }
 
-/** How long something has lasted. */
+/** Formats a duration given in milliseconds, in units up to days. */
 export function span(ms) {
   if (ms === null) {
     return UNKNOWN;

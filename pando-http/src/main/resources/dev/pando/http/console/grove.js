@@ -1,17 +1,18 @@
-// The cluster as a picture. Each member is a stem, as high as it has the leader's log; the roots are who sends it to whom.
+// Draws the cluster as a grove. Each member is a tree whose height shows how much of the leader's log it has. Roots
+// connect the leader to the members that it replicates to.
 
 import { keep, say, set, svg } from "./dom.js";
 import { micros } from "./format.js";
 import { answers, condition, inOrder, share, votes } from "./member.js";
 
 const HEIGHT = 310;
-const TOP = 74; // where the crown of a member stands that has the whole log
+const TOP = 74; // the y position of the crown of a member that has the whole log
 const GROUND = 212;
-const DEPTH = 105; // of the deepest root, at most
-const DEEPER = 27; // each root than that to the member before
-const LETTER = 9; // wide, about
-const KNOTS = "M-4 92h5M4 109h-4M-4 134h4M4 151h-5M-4 174h3M4 192h-4"; // as an aspen's bark has them
-const MIN_WIDTH = 64; // for each member; the picture scrolls where there are too many
+const DEPTH = 105; // limits the depth of the deepest root
+const DEEPER = 27; // the extra depth of a root per member of distance from the leader
+const LETTER = 9; // the approximate width of a character
+const KNOTS = "M-4 92h5M4 109h-4M-4 134h4M4 151h-5M-4 174h3M4 192h-4"; // the marks on an aspen's bark
+const MIN_WIDTH = 64; // per member; the picture scrolls if the members do not fit
 
 export class Grove {
   #box;
@@ -34,7 +35,7 @@ export class Grove {
     new ResizeObserver(() => this.#last && this.show(...this.#last)).observe(box);
   }
 
-  /** @param {boolean} busy whether anything is being appended: then the roots carry it */
+  /** @param {boolean} busy whether entries are being appended, which animates the roots */
   show(status, called, busy) {
     this.#last = [status, called, busy];
     const members = inOrder(status.members);
@@ -84,7 +85,7 @@ function createMember() {
   );
 }
 
-/** @param {number} room how many characters there is room for */
+/** @param {number} room the maximum length of the name, in characters */
 function updateMember(node, member, name, x, room) {
   const height = 0.12 + 0.88 * share(member);
   const [stem, crown] = node.children;

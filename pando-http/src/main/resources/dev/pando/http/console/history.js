@@ -1,9 +1,9 @@
-// What has happened: elections and changes of the membership, told in sentences, the latest first.
+// The event history: describes elections, membership changes and other events in sentences, newest first.
 
 import { el, keep, say, set } from "./dom.js";
 import { names } from "./names.js";
 
-/** Of another member, which is called here as it is everywhere on the page. */
+/** Texts for events about another member. They replace the server's text so that the page's member names are used. */
 const HEARD = { silent: "is not responding.", heard: "is responding again." };
 
 export class History {
@@ -36,14 +36,14 @@ export class History {
   }
 }
 
-/** The time of day; for what is longer ago, the day. */
+/** Formats the time of day, or the date if it is more than a day ago. */
 function clock(date) {
   return Date.now() - date < 86_400_000
     ? date.toLocaleTimeString("en-GB")
     : date.toLocaleDateString("en-GB", { day: "numeric", month: "short" });
 }
 
-/** @returns {{id: number, at: string, kind: string, text: string}[]} in order; what changes nothing for a reader is left out */
+/** @returns {{id: number, at: string, kind: string, text: string}[]} the descriptions in event order, omitting events with no visible change */
 export function told(events) {
   const addresses = Object.assign({}, ...events.filter((event) => event.addresses).map((event) => event.addresses));
   const called = names(Object.entries(addresses).map(([id, address]) => ({ id, address })));

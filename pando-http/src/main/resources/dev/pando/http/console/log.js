@@ -1,5 +1,5 @@
-// The end of the log as it grows, and a search back from there. However fast it grows, the page fetches and shows a bounded
-// part of it, and says what it leaves out.
+// The log view: follows the end of the log and searches backwards from it. However fast the log grows, the page fetches
+// and shows a bounded number of entries, and reports how many it skipped.
 
 import { entries } from "./api.js";
 import { inWords } from "./dialogs.js";
@@ -8,10 +8,10 @@ import { bytes, count, counted } from "./format.js";
 import { matcher, shown, size } from "./payload.js";
 import { MAX_BYTES, lookBack } from "./search.js";
 
-const AT_ONCE = 100; // entries that are fetched in a second
+const AT_ONCE = 100; // the most entries fetched per second
 const ROWS = 300;
 const MAX_FOUND = 200;
-const BRIEF = 200; // characters of a payload, until one asks for more
+const BRIEF = 200; // the payload characters shown until the row is expanded
 const LONG = 20_000;
 
 export class LogView {
@@ -19,11 +19,11 @@ export class LogView {
   #note;
   #follow;
   #form = "text";
-  #end = 0; // where the log ends
+  #end = 0; // the last committed index
   #began;
-  #hasBegun = new Promise((resolve) => (this.#began = resolve)); // when that is known
-  #next = 0; // the index to be shown next; 0 before anything was shown
-  #search = null; // of the search whose results are shown; another one, or none, ends it
+  #hasBegun = new Promise((resolve) => (this.#began = resolve)); // resolves once #end is known
+  #next = 0; // the next index to show; 0 until an entry is shown
+  #search = null; // identifies the current search; replacing or clearing it cancels that search
 
   constructor({ list, note, follow, search, form }) {
     this.#list = list;
@@ -43,7 +43,7 @@ export class LogView {
     form.addEventListener("change", (event) => this.#showAs(event.target.value));
   }
 
-  /** Shows what has come since; `commitIndex` is where the log ends now. */
+  /** Shows the entries committed since the last call. `commitIndex` is the current end of the log. */
   async advance(commitIndex) {
     this.#end = commitIndex;
     this.#began();
@@ -111,7 +111,7 @@ export class LogView {
     say(this.#follow, on ? "Following" : "Follow new entries");
   }
 
-  /** Who scrolls back wants to read: nothing moves then. */
+  /** Stops following when the user scrolls up, so that the rows stay still for reading. */
   #scrolled() {
     const fromEnd = this.#list.scrollHeight - this.#list.clientHeight - this.#list.scrollTop;
     if (fromEnd > 60) {

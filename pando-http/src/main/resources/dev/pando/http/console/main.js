@@ -1,4 +1,4 @@
-// Asks the member every second, and shows what it says.
+// The console's entry point: polls the member every second and updates the page.
 
 import { UNAUTHORIZED, token } from "./api.js";
 import { askToken, inWords } from "./dialogs.js";
@@ -37,7 +37,7 @@ const log = new LogView({
 const askMember = every(PERIOD_MS, async () => {
   await watch.askMember();
   if (watch.problem === null) {
-    show(); // how it is comes before how it came about
+    show(); // show the status without waiting for the events
     await watch.askEvents();
   }
   show();
@@ -93,7 +93,7 @@ function tellFacts(status) {
   fact("rate", brief(figures.perSecond));
 }
 
-/** What is wrong where the member gave no answer, or another than was asked for. */
+/** Describes the problem when the member did not respond or returned an error. */
 function unanswered(problem) {
   if (problem.status === UNAUTHORIZED) {
     askOnce();

@@ -1,10 +1,10 @@
-// What can be said of one member, as it stands in a status.
+// Derives display values from one member's entry in a status.
 
 import { brief, span } from "./format.js";
 
 const VOTES = new Set(["leader", "voter"]);
 
-/** More entries behind than this, and a member is not in step. */
+/** A member that lags by more entries than this is shown as behind. */
 const IN_STEP = 10_000;
 
 export function votes(member) {
@@ -15,12 +15,12 @@ export function answers(member) {
   return member.state !== "unreachable";
 }
 
-/** How much of the leader's log it has, from 0 to 1; all of it where that is not known. */
+/** Returns the fraction of the leader's log that the member has, from 0 to 1; 1 if it is unknown. */
 export function share({ matchIndex, lag }) {
   return matchIndex === null || lag === null || matchIndex + lag === 0 ? 1 : matchIndex / (matchIndex + lag);
 }
 
-/** How it is doing, in a word or two. */
+/** Returns a short label for the member's state. */
 export function condition(member) {
   if (!answers(member)) {
     return member.lastContactMs === null ? "unresponsive" : `no reply for ${span(member.lastContactMs)}`;
@@ -40,7 +40,7 @@ export function condition(member) {
   return votes(member) ? "following" : "read-only";
 }
 
-/** By address, so that everybody keeps their place while leaders come and go. */
+/** Sorts members by address, so that their order does not change with the leader. */
 export function inOrder(members) {
   return [...members].sort((a, b) => a.address.localeCompare(b.address, "en", { numeric: true }));
 }

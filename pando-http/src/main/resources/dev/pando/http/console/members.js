@@ -1,4 +1,4 @@
-// The table of members, and what can be done to them.
+// The table of members and its admin operations.
 
 import { demote, promote, remove, transfer } from "./api.js";
 import { confirmOrder, showCommand } from "./dialogs.js";
@@ -16,7 +16,7 @@ export class Members {
   #own = null;
   #done;
 
-  /** @param {(news: string) => void} done told when something was done */
+  /** @param {(news: string) => void} done called with a message when an operation succeeds */
   constructor(rows, addButton, done) {
     this.#rows = rows;
     this.#done = done;

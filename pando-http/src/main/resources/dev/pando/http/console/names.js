@@ -1,6 +1,6 @@
-// What members are called: as much of the address as it takes to tell them apart.
+// Display names for members: the part of each address that distinguishes it from the others.
 
-/** Short names by member id, for people: ":10241", "node-2", or the whole address. */
+/** Returns display names by member id: ":10241", "node-2", or the whole address. */
 export function names(members) {
   const addresses = members.map((member) => split(member.address));
   const hosts = new Set(addresses.map(([host]) => host));
@@ -21,7 +21,7 @@ function split(address) {
   return [address.slice(0, colon), address.slice(colon + 1)];
 }
 
-/** ".raft.example.com" of "a.raft.example.com" and "b.raft.example.com"; nothing of IP addresses. */
+/** Returns the hosts' common suffix: ".example.com" for "a.example.com" and "b.example.com". Empty for IP addresses. */
 function commonDomain(hosts) {
   if (hosts.some((host) => /^[\d.]+$|:/.test(host))) {
     return "";

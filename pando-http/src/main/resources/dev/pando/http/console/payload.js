@@ -1,12 +1,12 @@
-// Payloads are anybody's bytes: shown as text that can't be mistaken for the page's own, or as hex.
+// Formats payloads, which are untrusted bytes, as hex or as text that cannot be mistaken for the page's own.
 
-// Control characters, and those that turn the direction of what follows.
+// Control characters, invisible characters and those that change the text direction.
 // eslint-disable-next-line no-control-regex
 const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
 
 const KINDS = { config: "the membership changed", noop: "a leader began its term, or a client renewed its session", session: "a session was opened" };
 
-/** The first so many characters of an entry, as text or hex. */
+/** Formats the start of an entry as text or hex, up to about `limit` characters. */
 export function shown(entry, form, limit) {
   if (entry.kind !== "data") {
     return KINDS[entry.kind] ?? entry.kind;
@@ -39,7 +39,7 @@ function visible(char) {
 }
 
 /**
- * What a search looks for: a text in any case, or bytes as `0x68 69`.
+ * Returns the predicate for a search query: case-insensitive text, or bytes written as `0x68 69`.
  *
  * @returns {(entry: object) => boolean}
  */

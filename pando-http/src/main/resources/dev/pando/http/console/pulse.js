@@ -1,6 +1,6 @@
-// Does something again and again: one at a time, and not while nobody looks.
+// Runs periodic tasks. Runs of a task never overlap, and they pause while the tab is hidden.
 
-/** Every so often, from now on. Returns what has it done at once. */
+/** Runs the task now and then once per period. Returns a function that triggers a run immediately. */
 export function every(periodMs, task) {
   let timer = 0;
   let running = false;

@@ -1,4 +1,5 @@
-// What a change would do to the majority that appends need. The leader decides by itself, and refuses what would stop it.
+// Predicts how a membership change affects the quorum. This is only advice: the leader makes its own check, and rejects a
+// change that would lose the quorum.
 
 import { answers, votes } from "./member.js";
 
@@ -6,12 +7,12 @@ export function majority(voters) {
   return Math.floor(voters / 2) + 1;
 }
 
-/** The voters after one member was removed or demoted (`lost`), or promoted (`won`). */
+/** Returns the voters after one member is removed or demoted (`lost`), or promoted (`won`). */
 export function votersAfter(members, { lost = null, won = null }) {
   return members.filter((member) => (votes(member) && member.id !== lost) || member.id === won);
 }
 
-/** In a sentence or two: how many voters there will be, and how many of them may be lost. */
+/** Describes how many voters there will be after the change, and how many of them can fail. */
 export function consequence(members, change) {
   const before = members.filter(votes).length;
   const after = votersAfter(members, change);

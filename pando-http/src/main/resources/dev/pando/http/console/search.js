@@ -1,17 +1,17 @@
-// Goes back through the log, piece by piece.
+// Searches the log backwards in chunks.
 
 import { entries } from "./api.js";
 
-export const MAX_BYTES = 2 << 20; // of one answer
-const MOST = 2_000; // entries in one answer
+export const MAX_BYTES = 2 << 20; // per response
+const MOST = 2_000; // the most entries per response
 const COMPACTED = 410;
 
 /**
- * Entries that match, the latest first, from an index back to where the log begins. An entry that is larger than an answer
- * may be is left out.
+ * Yields the matching entries, newest first, from an index back to the start of the log. An entry that exceeds the
+ * response size limit is skipped.
  *
  * @param {(entry: object) => boolean} matches
- * @returns {AsyncGenerator<{found: object[], looked: number}>} for each piece that was looked through
+ * @returns {AsyncGenerator<{found: object[], looked: number}>} one result per chunk searched
  */
 export async function* lookBack(end, matches) {
   let step = MOST;
@@ -19,7 +19,7 @@ export async function* lookBack(end, matches) {
     const from = Math.max(1, end - step + 1);
     const piece = await read(from, end - from + 1);
     if (!piece.whole && step > 1) {
-      step = Math.ceil(step / 4); // its older part may be compacted, or all of it too large
+      step = Math.ceil(step / 4); // the chunk is too large or partly compacted; retry with a smaller one
       continue;
     }
     if (piece.compacted) {

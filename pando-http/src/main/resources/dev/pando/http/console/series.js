@@ -1,17 +1,17 @@
-// What the charts show: a figure for each second, of the last five minutes.
+// The charts' data: one sample per second for the last five minutes.
 
 export const SECONDS = 300;
 const LONGEST_STEP = 5;
 
-/** Columns of numbers by time, for uPlot. A name that is new, or was away, has holes. */
+/** Named time series, stored as columns for uPlot. A column holds null for the times at which it had no value. */
 export class Series {
   #times = [];
   #columns = new Map();
 
-  /** @param {Record<string, number | null>} figures at this time, in seconds */
+  /** @param {Record<string, number | null>} figures the values by name at `time`, which is in seconds */
   add(time, figures) {
     if (time - this.#times.at(-1) > LONGEST_STEP) {
-      this.#push(time - 1, {}); // nobody looked meanwhile: a hole, not a line across it
+      this.#push(time - 1, {}); // sampling was paused: draw a gap instead of a connecting line
     }
     this.#push(time, figures);
     this.#forget(time - SECONDS);
@@ -45,13 +45,13 @@ export class Series {
     return [...this.#columns.keys()];
   }
 
-  /** The times, then a column for each name. */
+  /** Returns the column of times, followed by one column per name. */
   table(names) {
     return [this.#times, ...names.map((name) => this.#columns.get(name) ?? this.#times.map(() => null))];
   }
 }
 
-/** How many a second were committed between two statuses; null where that can't be told. */
+/** Returns the entries committed per second between two statuses, or null if that is unknown. */
 export function rate(former, latter, seconds) {
   const more = former === null ? -1 : latter.commitIndex - former.commitIndex;
   return more < 0 || seconds <= 0 ? null : more / seconds;

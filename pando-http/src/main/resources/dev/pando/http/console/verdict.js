@@ -1,4 +1,4 @@
-// The head of the page: whether all is well, and if not, what is wrong and what to do.
+// The banner at the top of the page: shows that the cluster is healthy, or its most severe problem and the remedy.
 
 import { say, set } from "./dom.js";
 
@@ -9,7 +9,7 @@ export class Verdict {
     this.#box = box;
   }
 
-  /** @param {{level: string, title: string, detail: string, remedy: string}[]} troubles the worst first */
+  /** @param {{level: string, title: string, detail: string, remedy: string}[]} troubles most severe first */
   show([worst, ...others], summary) {
     const [title, detail, remedy, also] = this.#box.children;
     set(this.#box, "data-level", worst?.level ?? "good");

@@ -1,4 +1,4 @@
-// What is known of the cluster: what the leader says, or, while none does, what the member that serves the page knows.
+// Holds the latest cluster status: the leader's or, while no leader responds, that of the member that serves the page.
 
 import { clusterStatus, eventsAfter, ownStatus } from "./api.js";
 
@@ -8,13 +8,13 @@ const MAX_EVENTS = 1_000;
 export class Watch {
   own = null;
   events = [];
-  problem = null; // why the member gave no answer; null while it does
-  answeredAt = null; // when it did last
+  problem = null; // why the last request to the member failed; null while it responds
+  answeredAt = null; // the time of the member's last response
   #cluster = null;
   #clusterAt = 0;
   #lastEvent = 0;
 
-  /** Asks the member itself: at once answered, whoever leads. */
+  /** Fetches the member's local status, which it returns immediately, with or without a leader. */
   async askMember() {
     await this.#ask(async () => {
       this.own = await ownStatus();
@@ -23,7 +23,7 @@ export class Watch {
     });
   }
 
-  /** Asks the member what has happened since it was asked last. */
+  /** Fetches the events since the last call. */
   async askEvents() {
     await this.#ask(async () => {
       const fresh = await eventsAfter(this.#lastEvent);
@@ -39,21 +39,21 @@ export class Watch {
       await question();
     } catch (problem) {
       this.problem = problem;
-      this.#lastEvent = 0; // it may have been started again, and count anew
+      this.#lastEvent = 0; // the member may have restarted, which resets its event ids
     }
   }
 
-  /** Asks the leader through it: that can take a while when there is none. */
+  /** Fetches the leader's status through the member. This can be slow while there is no leader. */
   async askLeader() {
     try {
       this.#cluster = await clusterStatus();
       this.#clusterAt = performance.now();
     } catch {
-      // the member itself is asked too, and tells why
+      // askMember runs too and reports the failure
     }
   }
 
-  /** The better of both answers; null before the first. */
+  /** Returns the leader's status unless it is stale, otherwise the member's own; null before the first response. */
   status() {
     const fresh = this.#cluster !== null && performance.now() - this.#clusterAt < STALE_MS;
     return fresh && (this.own === null || this.#cluster.term >= this.own.term) ? this.#cluster : this.own;
