@@ -1,5 +1,7 @@
 package dev.pando.cli.lab.chaos;
 
+import dev.pando.cli.lab.process.GapTracker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -48,6 +50,21 @@ final class Availability {
         int seconds = healthy.cardinality();
         healthy.and(served);
         return new Share(seconds, healthy.cardinality());
+    }
+
+    /** The longest time between two consecutive acknowledged writes; zero if there are fewer than two. */
+    static Duration longestGap(Collection<? extends Call> calls) {
+        long[] endsNs = calls.stream()
+                .filter(Call::isAcknowledgedWrite)
+                .mapToLong(Call::endNs)
+                .sorted()
+                .toArray();
+        GapTracker gaps = new GapTracker();
+        for (int i = 1; i < endsNs.length; i++) {
+            gaps.submitted(endsNs[i - 1]); // clients never stop writing, so no time counts as idle
+            gaps.acknowledged(endsNs[i]);
+        }
+        return gaps.longest();
     }
 
     private BitSet healthy(int seconds) {

@@ -119,7 +119,7 @@ final class ChaosRun {
                     Report.Tally.of(all),
                     nemesis.counts(),
                     availability.until(endNs, all),
-                    Gap.longest(all),
+                    Availability.longestGap(all),
                     progressLog.sinceStart());
         } finally {
             connections.forEach(PandoClient::close);
@@ -161,11 +161,7 @@ final class ChaosRun {
         Certificates certificates = faultEnvironment.certificates();
         RaftOptions options = settings.raft().ephemeral().readReplica();
         return workload.register(certificates == null ? options.insecure() : options.tls(certificates.ofReplica()))
-                .join(faultEnvironment.network().ownAddress(), addresses());
-    }
-
-    private List<String> addresses() {
-        return cluster.members().stream().map(MemberProcess::address).toList();
+                .join(faultEnvironment.network().ownAddress(), cluster.addresses());
     }
 
     private List<Runnable> clients(Member replica) {

@@ -20,8 +20,7 @@ final class RollingRestart implements Fault {
     @Override
     public Injection inject() throws IOException, InterruptedException {
         for (MemberProcess member : cluster.members()) {
-            member.close();
-            int exitCode = member.awaitExit(Cluster.TIMEOUT);
+            int exitCode = member.shutDown(Cluster.TIMEOUT);
             if (exitCode != 0) {
                 throw member.failure("was shut down but exited with code " + exitCode);
             }

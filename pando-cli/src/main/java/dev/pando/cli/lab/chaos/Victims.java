@@ -1,6 +1,7 @@
 package dev.pando.cli.lab.chaos;
 
 import dev.pando.cli.lab.process.Cluster;
+import dev.pando.cli.lab.process.Crashes;
 import dev.pando.cli.lab.process.MemberProcess;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,10 +37,7 @@ final class Victims {
 
     /** Usually one member, sometimes a majority, sometimes all. */
     List<MemberProcess> some() {
-        List<MemberProcess> all = all();
-        int choice = random.nextInt(10);
-        int count = choice < 7 ? 1 : choice < 9 ? all.size() / 2 + 1 : all.size();
-        return all.subList(0, count);
+        return Crashes.victims(all(), random);
     }
 
     private Optional<MemberProcess> leader() {

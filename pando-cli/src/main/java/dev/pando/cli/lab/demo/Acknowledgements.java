@@ -1,5 +1,6 @@
 package dev.pando.cli.lab.demo;
 
+import dev.pando.cli.lab.process.GapTracker;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import java.time.Duration;
@@ -19,7 +20,7 @@ final class Acknowledgements {
     private final Condition changed = lock.newCondition();
     private final LongConsumer progress;
 
-    private final Gaps gaps = new Gaps();
+    private final GapTracker gaps = new GapTracker();
     private long count;
     private long lastIndex;
     private @Nullable Throwable failure;
@@ -49,7 +50,7 @@ final class Acknowledgements {
         lock.lock();
         try {
             count++;
-            gaps.answered(nowNs);
+            gaps.acknowledged(nowNs);
             lastIndex = Math.max(lastIndex, index);
             progress.accept(count);
             if (marked && !answered && submittedNs - markNs >= 0) {

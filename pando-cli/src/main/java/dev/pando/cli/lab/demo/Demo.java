@@ -11,8 +11,6 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
@@ -63,7 +61,7 @@ final class Demo {
                 "appending %,d lines (%,d bytes) through all members concurrently", input.lines(), input.bytes());
         Gate gate = new Gate(settings.killFor().isZero() ? beforeKill : 0);
         try (Progress progress = Progress.of(environment, "append", Math.max(1, input.lines()), " lines", 1);
-                Senders senders = new Senders(input, clients(), gate, progress::stepTo)) {
+                Senders senders = new Senders(input, cluster.clients(settings.members()), gate, progress::stepTo)) {
             Events events = appendThroughEvents(senders, gate);
             progress.end();
             progressLog.print(
@@ -81,14 +79,6 @@ final class Demo {
                     progressLog.sinceStart(),
                     null);
         }
-    }
-
-    private List<PandoClient> clients() {
-        List<PandoClient> clients = new ArrayList<>();
-        for (int i = 0; i < settings.members(); i++) {
-            clients.add(cluster.clientOf(i));
-        }
-        return clients;
     }
 
     /** Kills, adds and removes members while the senders append. Returns when all lines are acknowledged. */
@@ -156,11 +146,7 @@ final class Demo {
     }
 
     private long firstEntryAfter(long term) {
-        List<String> running = cluster.members().stream()
-                .filter(MemberProcess::isRunning)
-                .map(MemberProcess::address)
-                .toList();
-        try (PandoClient client = cluster.connect(running);
+        try (PandoClient client = cluster.connect(cluster.runningAddresses());
                 Listener entries = client.tail(1, true)) {
             Optional<Entry> entry = entries.poll(STALL_TIMEOUT);
             while (entry.isPresent() && entry.get().term() <= term) {

@@ -6,14 +6,11 @@ import dev.pando.Status.MemberStatus;
 import dev.pando.cli.lab.process.Await;
 import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
-import dev.pando.cli.support.CommandException;
-import dev.pando.cli.support.ErrorReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** Joins a second member to the seed member, and kills one of the two if the kill is planned for the join. */
 final class DisturbedJoin {
@@ -48,7 +45,7 @@ final class DisturbedJoin {
         awaitKill(joiner);
         if (kill.isOfSeed()) {
             driver.kill(seed);
-            driver.resume(seed);
+            cluster.resume(seed);
         } else {
             driver.kill(joiner);
             cluster.continueJoin(joiner);
@@ -133,13 +130,7 @@ final class DisturbedJoin {
                 throw joiner.failure("was removed but did not exit");
             }
         }
-        try {
-            removal.join();
-        } catch (CompletionException e) {
-            ErrorReport failure = ErrorReport.of(e);
-            throw new CommandException(
-                    failure.exitCode(), "could not remove %s: %s".formatted(joiner, failure.message()), e);
-        }
+        ScenarioDriver.checkSucceeded(removal, "could not remove " + joiner);
     }
 
     /** Finds the joiner in the membership by its address, because it has not reported its id yet. */

@@ -7,14 +7,11 @@ import dev.pando.Status;
 import dev.pando.cli.lab.process.Await;
 import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
-import dev.pando.cli.support.CommandException;
-import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Makes one of two members leave, and kills and restarts one of the two during the leave. */
@@ -48,7 +45,7 @@ final class DisturbedLeave {
                 retryLeave(observer);
             } else {
                 Await.until(() -> leaver + " has left", LEAVE_LIMIT, leaving::isDone);
-                check(leaving);
+                ScenarioDriver.checkSucceeded(leaving, leaver + " failed to leave");
             }
         }
         driver.stats().left(Duration.ofNanos(System.nanoTime() - startNs));
@@ -82,17 +79,7 @@ final class DisturbedLeave {
         if (victim == leaver) {
             cluster.relaunch(leaver); // if it has already left, it exits immediately
         } else {
-            driver.resume(stayer);
-        }
-    }
-
-    private void check(CompletableFuture<Void> leaving) {
-        try {
-            leaving.join();
-        } catch (CompletionException e) {
-            ErrorReport failure = ErrorReport.of(e);
-            throw new CommandException(
-                    failure.exitCode(), "%s failed to leave: %s".formatted(leaver, failure.message()), e);
+            cluster.resume(stayer);
         }
     }
 

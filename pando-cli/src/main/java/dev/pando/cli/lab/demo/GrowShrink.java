@@ -2,7 +2,6 @@ package dev.pando.cli.lab.demo;
 
 import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
-import java.util.List;
 
 /**
  * The grow-shrink scenario: several members join a one-member cluster at once, then the leader and a follower leave
@@ -25,19 +24,10 @@ final class GrowShrink implements Rounds {
         driver.compareLogs();
         boolean isLeadersTurn = true;
         while (driver.cluster().members().size() > 1) {
-            driver.leave(isLeadersTurn ? leader() : follower());
+            MemberProcess leader = driver.cluster().leader().member();
+            driver.leave(isLeadersTurn ? leader : driver.cluster().otherThan(leader));
             isLeadersTurn = !isLeadersTurn;
         }
         driver.awaitSenders();
-    }
-
-    private MemberProcess leader() throws InterruptedException {
-        return driver.cluster().leader().member();
-    }
-
-    private MemberProcess follower() throws InterruptedException {
-        MemberProcess leader = leader();
-        List<MemberProcess> members = driver.cluster().members();
-        return members.get(0) == leader ? members.get(1) : members.get(0);
     }
 }

@@ -2,7 +2,6 @@ package dev.pando.cli.lab.demo;
 
 import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
-import java.util.List;
 
 /**
  * The replace scenario: each round kills a member, deletes its data and replaces it. The victim is the leader for two
@@ -20,9 +19,7 @@ final class Replacements implements Rounds {
         boolean isLeader = (number - 1) / 2 % 2 == 0;
         boolean sameAddress = number % 2 == 1;
         MemberProcess leader = driver.cluster().leader().member();
-        List<MemberProcess> members = driver.cluster().members();
-        MemberProcess follower = members.get(0) == leader ? members.get(1) : members.get(0);
-        MemberProcess lost = isLeader ? leader : follower;
+        MemberProcess lost = isLeader ? leader : driver.cluster().otherThan(leader);
 
         driver.kill(lost);
         lost.deleteData();

@@ -28,7 +28,7 @@ final class RollingRestart implements Rounds {
             }
             isKillNext = !isKillNext;
             driver.awaitSenders();
-            driver.resume(member);
+            driver.cluster().resume(member);
             driver.awaitAllVoters();
         }
         driver.compareLogs();

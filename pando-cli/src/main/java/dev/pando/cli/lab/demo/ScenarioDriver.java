@@ -6,12 +6,16 @@ import dev.pando.cli.lab.process.Await;
 import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
 import dev.pando.cli.lab.process.ProgressLog;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.PandoFacade;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /**
@@ -96,17 +100,12 @@ final class ScenarioDriver {
 
     /** Shuts a member down gracefully and waits for its process to exit. */
     void close(MemberProcess member) throws InterruptedException {
-        member.close();
-        int exitCode = member.awaitExit(limit);
+        int exitCode = member.shutDown(limit);
         if (exitCode != 0) {
             throw member.failure(
                     exitCode < 0 ? "did not shut down within " + limit.toSeconds() + " s" : "failed during shutdown");
         }
         stats.closed();
-    }
-
-    void resume(MemberProcess member) throws IOException, InterruptedException {
-        cluster.resume(member);
     }
 
     /** Replaces a killed member with a new one. */
@@ -142,6 +141,20 @@ final class ScenarioDriver {
     /** Waits until each sender is being served by the current members. */
     void awaitSenders() throws InterruptedException {
         senders.awaitEachAcknowledged(limit);
+    }
+
+    /**
+     * Rethrows the failure of a completed operation, with its exit code.
+     *
+     * @param what describes the failure; it precedes the cause in the message
+     */
+    static void checkSucceeded(CompletableFuture<Void> operation, String what) {
+        try {
+            operation.join();
+        } catch (CompletionException e) {
+            ErrorReport failure = ErrorReport.of(e);
+            throw new CommandException(failure.exitCode(), what + ": " + failure.message(), e);
+        }
     }
 
     static boolean isVoter(MemberStatus member) {

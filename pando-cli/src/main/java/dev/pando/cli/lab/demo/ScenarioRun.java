@@ -1,6 +1,5 @@
 package dev.pando.cli.lab.demo;
 
-import dev.pando.PandoClient;
 import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.ProgressLog;
 import dev.pando.cli.output.Progress;
@@ -10,8 +9,6 @@ import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 
 /**
@@ -70,7 +67,8 @@ final class ScenarioRun {
         cluster.grow(membersAtFirst());
         progressLog.print("appending %,d lines per second through %d concurrent clients", LINES_PER_SECOND, SENDERS);
         RateLimiter rateLimiter = new RateLimiter(LINES_PER_SECOND, System::nanoTime);
-        try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(), rateLimiter, count -> {})) {
+        try (Senders senders =
+                new Senders(input.repeated(Long.MAX_VALUE), cluster.clients(SENDERS), rateLimiter, count -> {})) {
             senders.start();
             long sendingNs = System.nanoTime();
             runRounds(rounds(
@@ -104,14 +102,6 @@ final class ScenarioRun {
             }
             case DEFAULT -> throw new IllegalArgumentException("The default scenario has no rounds.");
         };
-    }
-
-    private List<PandoClient> clients() {
-        List<PandoClient> clients = new ArrayList<>();
-        for (int i = 0; i < SENDERS; i++) {
-            clients.add(cluster.clientOf(i));
-        }
-        return clients;
     }
 
     private void runRounds(Rounds rounds) throws IOException, InterruptedException {

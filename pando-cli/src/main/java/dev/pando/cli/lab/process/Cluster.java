@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,16 @@ public final class Cluster implements AutoCloseable {
 
     public List<MemberProcess> members() {
         return List.copyOf(members);
+    }
+
+    /** The addresses of all members, running or not. */
+    public List<String> addresses() {
+        return members.stream().map(MemberProcess::address).toList();
+    }
+
+    /** Returns the oldest member other than the given one. */
+    public MemberProcess otherThan(MemberProcess member) {
+        return members.get(members.get(0) == member ? 1 : 0);
     }
 
     /** Starts the first member, then joins the others concurrently. */
@@ -185,7 +196,7 @@ public final class Cluster implements AutoCloseable {
 
     /** The status as reported by any running member; empty if none is running or responds. */
     private Optional<Status> anyStatus() {
-        List<String> running = running();
+        List<String> running = runningAddresses();
         if (running.isEmpty()) {
             return Optional.empty();
         }
@@ -198,10 +209,14 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns a client that tries the given member first, then the following members in turn. */
     public PandoClient clientOf(int first) {
-        List<String> via =
-                new ArrayList<>(members.stream().map(MemberProcess::address).toList());
+        List<String> via = new ArrayList<>(addresses());
         Collections.rotate(via, -first);
         return connect(via);
+    }
+
+    /** Returns {@code count} clients, each of which tries a different member first. */
+    public List<PandoClient> clients(int count) {
+        return IntStream.range(0, count).mapToObj(this::clientOf).toList();
     }
 
     /** Returns a client connected to one running member. */
@@ -236,7 +251,8 @@ public final class Cluster implements AutoCloseable {
         members.forEach(MemberProcess::awaitGone);
     }
 
-    private List<String> running() {
+    /** The addresses of the members whose process is alive. */
+    public List<String> runningAddresses() {
         return members.stream()
                 .filter(MemberProcess::isRunning)
                 .map(MemberProcess::address)

@@ -230,6 +230,12 @@ public final class MemberProcess {
         }
     }
 
+    /** Shuts the member down gracefully and returns the result of {@link #awaitExit}. */
+    public int shutDown(Duration limit) throws InterruptedException {
+        close();
+        return awaitExit(limit);
+    }
+
     /** Waits for the process and returns its exit code. On timeout, kills it and returns -1. */
     public int awaitExit(Duration limit) throws InterruptedException {
         if (process == null) {

@@ -82,11 +82,11 @@ final class AvailabilityTest {
     @Test
     void theLongestGapIsBetweenTwoAcknowledgements() {
         acknowledged(9_000);
-        assertThat(Gap.longest(calls)).isZero();
+        assertThat(Availability.longestGap(calls)).isZero();
 
         acknowledged(1_000);
         acknowledged(3_000);
-        assertThat(Gap.longest(calls)).hasSeconds(6);
+        assertThat(Availability.longestGap(calls)).hasSeconds(6);
     }
 
     private void majorityIs(boolean healthy, long atMs) {

@@ -1,12 +1,12 @@
-package dev.pando.cli.lab.demo;
+package dev.pando.cli.lab.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-final class GapsTest {
-    private final Gaps gaps = new Gaps();
+final class GapTrackerTest {
+    private final GapTracker gaps = new GapTracker();
 
     @Test
     void thereIsNoneBeforeAnythingWasSubmitted() {
@@ -17,10 +17,10 @@ final class GapsTest {
     void timeCountsFromTheLastAnswerOrFromTheFirstThatWaitsAfterIt() {
         gaps.submitted(100);
         gaps.submitted(110);
-        gaps.answered(130); // 30 since the first
-        gaps.answered(150); // 20 since the last answer
+        gaps.acknowledged(130); // 30 since the first
+        gaps.acknowledged(150); // 20 since the last answer
         gaps.submitted(1000); // nobody waited before
-        gaps.answered(1025);
+        gaps.acknowledged(1025);
 
         assertThat(gaps.longest()).isEqualTo(Duration.ofNanos(30));
     }
@@ -29,7 +29,7 @@ final class GapsTest {
     void whoComesLaterDoesNotMakeItShorter() {
         gaps.submitted(100);
         gaps.submitted(190);
-        gaps.answered(200);
+        gaps.acknowledged(200);
 
         assertThat(gaps.longest()).isEqualTo(Duration.ofNanos(100));
     }
