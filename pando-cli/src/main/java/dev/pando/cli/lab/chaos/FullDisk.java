@@ -1,5 +1,6 @@
 package dev.pando.cli.lab.chaos;
 
+import dev.pando.cli.lab.process.MemberMessages;
 import dev.pando.cli.lab.process.MemberProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -9,12 +10,6 @@ import java.util.Set;
 /** Fault: keeps some members' disks full until one of them logs that it is out of space. */
 final class FullDisk implements Fault {
     private static final int FILL_MS = 10;
-
-    /**
-     * Part of the message that a member logs when its disk is full. A client cannot be used to detect this, because
-     * none can connect while a majority is out of space.
-     */
-    private static final String DISK_FULL_MESSAGE = "is full: there is no space for";
 
     private final Disks disks;
     private final Victims victims;
@@ -63,10 +58,11 @@ final class FullDisk implements Fault {
         return true;
     }
 
+    /** Reads the members' logs, because no client can connect while a majority is out of space. */
     private static long diskFullMessages(List<MemberProcess> members) throws IOException {
         long count = 0;
         for (MemberProcess member : members) {
-            count += member.countErrorLines(DISK_FULL_MESSAGE);
+            count += member.countErrorLines(MemberMessages.DISK_FULL);
         }
         return count;
     }

@@ -6,6 +6,7 @@ import dev.pando.RaftException;
 import dev.pando.Status;
 import dev.pando.cli.lab.process.Await;
 import dev.pando.cli.lab.process.Cluster;
+import dev.pando.cli.lab.process.MemberMessages;
 import dev.pando.cli.lab.process.MemberProcess;
 import dev.pando.cli.support.ExitCode;
 import java.io.IOException;
@@ -129,6 +130,6 @@ final class DisturbedLeave {
 
     /** Whether the restart was rejected because the member had persisted its removal before it was killed. */
     private boolean wasRemovalPersisted() {
-        return leaver.lastErrorLine().contains("was removed from its cluster, or left it");
+        return leaver.lastErrorLine().contains(MemberMessages.ALREADY_REMOVED);
     }
 }
