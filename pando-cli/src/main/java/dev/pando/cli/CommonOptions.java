@@ -9,7 +9,7 @@ final class CommonOptions {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help and exit.")
-    void help(boolean asked) {
+    void help(boolean requested) {
         // Handled by picocli.
     }
 

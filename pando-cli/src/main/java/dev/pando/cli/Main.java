@@ -58,7 +58,7 @@ public final class Main implements Runnable {
             names = {"-V", "--version"},
             versionHelp = true,
             description = "Show the version and exit.")
-    void version(boolean asked) {
+    void version(boolean requested) {
         // Handled by picocli.
     }
 

@@ -8,11 +8,11 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses a duration such as {@code 500ms}, {@code 10s}, {@code 5m} or {@code 1h}. */
 public final class DurationConverter implements ITypeConverter<Duration> {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,12})(ms|s|m|h)");
+    private static final Pattern PATTERN = Pattern.compile("(\\d{1,12})(ms|s|m|h)");
 
     @Override
     public Duration convert(String text) {
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = PATTERN.matcher(text);
         if (!matcher.matches()) {
             throw new TypeConversionException("'" + text + "' is not a duration such as 500ms, 10s, 5m or 1h");
         }

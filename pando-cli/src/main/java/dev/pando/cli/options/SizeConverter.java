@@ -8,11 +8,11 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses a size in bytes: {@code 65536}, {@code 64KiB} (or {@code 64k}), {@code 4MiB} (or {@code 4m}). */
 public final class SizeConverter implements ITypeConverter<Integer> {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,10})(|k|kib|m|mib)");
+    private static final Pattern PATTERN = Pattern.compile("(\\d{1,10})(|k|kib|m|mib)");
 
     @Override
     public Integer convert(String text) {
-        Matcher matcher = FORM.matcher(text.toLowerCase(Locale.ROOT));
+        Matcher matcher = PATTERN.matcher(text.toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {
             throw new TypeConversionException("'" + text + "' is not a size such as 65536, 64KiB or 4MiB");
         }

@@ -38,7 +38,7 @@ public enum Colours {
     }
 
     /** Highlights a problem that needs the operator's attention. */
-    String trouble(String text) {
+    String error(String text) {
         return in(RED, text);
     }
 

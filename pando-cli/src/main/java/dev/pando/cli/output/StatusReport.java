@@ -109,7 +109,7 @@ public final class StatusReport {
         lines.add("leader      " + status.leader().map(id -> named(status, id)).orElse("none known"));
         lines.add("committed   " + status.commitIndex() + " of " + status.lastIndex());
         lines.add("can commit  "
-                + (status.canCommit() ? "yes" : Colours.ofThisProcess().trouble("no. " + status.obstacle())));
+                + (status.canCommit() ? "yes" : Colours.ofThisProcess().error("no. " + status.obstacle())));
         lines.add("can lose    " + failureTolerance(status.spareVoters()));
         lines.add("protocol    level " + protocolLevel(status));
         status.machines()

@@ -43,14 +43,14 @@ final class VitalsReport {
     }
 
     private static String appends(Vitals now, @Nullable Vitals before) {
-        String sofar = known(now.appends().count()) + ", " + bytes(now.appends().bytes());
+        String total = known(now.appends().count()) + ", " + bytes(now.appends().bytes());
         long passedMs = before == null ? 0 : now.uptimeMs() - before.uptimeMs();
         if (before == null || passedMs <= 0) {
-            return sofar;
+            return total;
         }
         long count = now.appends().count() - before.appends().count();
         long bytes = now.appends().bytes() - before.appends().bytes();
-        return sofar + "; " + known(count * 1_000 / passedMs) + " per second, " + bytes(bytes * 1_000 / passedMs);
+        return total + "; " + known(count * 1_000 / passedMs) + " per second, " + bytes(bytes * 1_000 / passedMs);
     }
 
     private static String latency(Vitals.Latency latency) {

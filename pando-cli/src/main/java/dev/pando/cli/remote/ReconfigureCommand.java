@@ -89,7 +89,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
         List<MemberSelector> promoted;
         List<MemberSelector> demoted;
         List<MemberSelector> removed;
-        @Nullable Members afterwards;
+        @Nullable Members updated;
         try (PandoClient connected = client.connect(environment.library())) {
             Members members = connected.members();
             promoted = find(promote, members);
@@ -101,15 +101,15 @@ public final class ReconfigureCommand implements Callable<Integer> {
             add(changes, removed, Change.Remove::new);
             RetryAdvice.runWithAdvice(
                     client, () -> connected.reconfigure(new Reconfiguration(ifRoster, changes, isForced)));
-            afterwards = json ? connected.members() : null;
+            updated = json ? connected.members() : null;
         }
-        if (afterwards != null) {
+        if (updated != null) {
             ObjectNode node = Json.object();
             ids(node.putArray("promoted"), promoted);
             ids(node.putArray("demoted"), demoted);
             ids(node.putArray("removed"), removed);
-            node.put("rosterIndex", afterwards.status().rosterIndex());
-            MembersReport.members(node, afterwards);
+            node.put("rosterIndex", updated.status().rosterIndex());
+            MembersReport.members(node, updated);
             environment.out().println(Json.line(node));
         } else {
             print(promoted, " is a voter");

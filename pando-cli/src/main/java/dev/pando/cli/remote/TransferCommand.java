@@ -45,7 +45,7 @@ public final class TransferCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Status afterwards;
+        Status updated;
         try (PandoClient connected = client.connect(environment.library())) {
             Runnable operation = connected::transferLeadership;
             if (name != null) {
@@ -53,15 +53,15 @@ public final class TransferCommand implements Callable<Integer> {
                 operation = () -> connected.transferLeadership(target);
             }
             RetryAdvice.runWithAdvice(client, operation);
-            afterwards = connected.status();
+            updated = connected.status();
         }
         if (json) {
             ObjectNode node = Json.object();
-            node.put("term", afterwards.term());
-            node.put("leader", afterwards.leader().map(MemberId::toString).orElse(null));
+            node.put("term", updated.term());
+            node.put("leader", updated.leader().map(MemberId::toString).orElse(null));
             environment.out().println(Json.line(node));
         } else {
-            environment.out().println(MembersReport.leader(afterwards));
+            environment.out().println(MembersReport.leader(updated));
         }
         environment.out().flush();
         return ExitCode.OK.code();

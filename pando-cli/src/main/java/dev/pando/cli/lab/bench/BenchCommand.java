@@ -69,7 +69,7 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "WHAT",
             defaultValue = "append",
             description = "append (to the log), put or read (a map key). Default: append.")
-    private What operation = What.append;
+    private OperationKind operation = OperationKind.append;
 
     @Option(
             names = "--reads",
@@ -84,7 +84,7 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "MEMBER",
             defaultValue = "leader",
             description = "Member that receives the requests: leader or follower. Default: leader.")
-    private LoadedCluster.Where at = LoadedCluster.Where.leader;
+    private LoadedCluster.Target at = LoadedCluster.Target.leader;
 
     @Option(
             names = "--members",
@@ -151,7 +151,7 @@ public final class BenchCommand implements Callable<Integer> {
     private int seconds;
 
     /** The operation to benchmark. */
-    enum What {
+    enum OperationKind {
         append,
         put,
         read
@@ -168,10 +168,10 @@ public final class BenchCommand implements Callable<Integer> {
         boolean isOk = true;
         try (Workspace workspace = load.workspace();
                 LoadedCluster cluster = grow(workspace)) {
-            Operation begun = operation(cluster.access(at));
+            Operation workload = operation(cluster.handles(at));
             if (warmUpSeconds > 0) {
                 progressLog.print("warming up for %d s", warmUpSeconds);
-                try (LoadGenerator generator = LoadGenerator.inFlight(begun, WARM_UP_IN_FLIGHT, cluster::usage)) {
+                try (LoadGenerator generator = LoadGenerator.inFlight(workload, WARM_UP_IN_FLIGHT, cluster::usage)) {
                     generator.intervalOf(warmUpSeconds);
                 }
             }
@@ -189,12 +189,12 @@ public final class BenchCommand implements Callable<Integer> {
                     "failed"));
             for (Load level : levels()) {
                 progressLog.print("%s for %d s", level, seconds);
-                try (LoadGenerator generator = level.begin(begun, cluster::usage)) {
+                try (LoadGenerator generator = level.begin(workload, cluster::usage)) {
                     generator.intervalOf(1); // let the new load reach a steady state
-                    long mostOnDisk = 0;
+                    long maxDiskBytes = 0;
                     for (int second = 0; second < seconds; second++) {
                         Thread.sleep(1_000);
-                        mostOnDisk = Math.max(mostOnDisk, cluster.mostOnDisk());
+                        maxDiskBytes = Math.max(maxDiskBytes, cluster.maxDiskBytes());
                     }
                     Interval interval = generator.interval();
                     isOk &= interval.failed() == 0;
@@ -203,7 +203,7 @@ public final class BenchCommand implements Callable<Integer> {
                                 .err()
                                 .println("pando bench: some operations failed; last error: " + generator.lastFailure());
                     }
-                    show(level, interval, mostOnDisk, table);
+                    show(level, interval, maxDiskBytes, table);
                 }
             }
             if (!load.json()) {
@@ -228,10 +228,12 @@ public final class BenchCommand implements Callable<Integer> {
                 "--payload must be 0 to half of --max-entry, not " + payload);
         load.check(clients == null || processes, "--clients requires --processes");
         load.checkRange("--clients", clients(), 1, MAX_CLIENTS);
-        int most = processes ? levels().stream().mapToInt(Load::inFlight).max().orElse(0) : 0;
+        int maxInFlight =
+                processes ? levels().stream().mapToInt(Load::inFlight).max().orElse(0) : 0;
         load.check(
-                most <= clients() * MAX_IN_FLIGHT_OF_CLIENT,
-                "--in-flight " + most + " needs more --clients: the limit per client is " + MAX_IN_FLIGHT_OF_CLIENT);
+                maxInFlight <= clients() * MAX_IN_FLIGHT_OF_CLIENT,
+                "--in-flight " + maxInFlight + " needs more --clients: the limit per client is "
+                        + MAX_IN_FLIGHT_OF_CLIENT);
         load.checkRange("--keys", keys, 1, MAX_KEYS);
         load.checkRange("--warm-up", warmUpSeconds, 0, MAX_SECONDS);
         load.checkRange("--seconds", seconds, 1, MAX_SECONDS);
@@ -242,7 +244,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private LoadedCluster grow(Workspace workspace) throws IOException, InterruptedException {
-        boolean hasMap = operation != What.append;
+        boolean hasMap = operation != OperationKind.append;
         TlsOptions certificates = tls ? LoopbackCertificates.in(workspace.folder()) : null;
         RaftOptions options =
                 certificates == null ? tuning.options() : tuning.options().tls(certificates);
@@ -261,7 +263,7 @@ public final class BenchCommand implements Callable<Integer> {
     /** Returns an operation that uses the handles in round-robin order. */
     private Operation operation(List<ClusterHandle> handles) {
         Payloads payloads = Payloads.random(payload);
-        if (operation == What.read) {
+        if (operation == OperationKind.read) {
             fill(handles.get(0).map().apply(MAP), keys, payloads);
         }
         List<Operation> each =
@@ -270,11 +272,11 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private Operation operation(ClusterHandle handle, Payloads payloads) {
-        if (operation == What.append) {
+        if (operation == OperationKind.append) {
             return number -> handle.append().apply(payloads.of(number));
         }
         ReplicatedMap map = handle.map().apply(MAP);
-        return operation == What.put
+        return operation == OperationKind.put
                 ? number -> map.putAsync(key(number % keys), payloads.of(number))
                 : number -> map.getAsync(key(number % keys), reads);
     }
@@ -289,7 +291,7 @@ public final class BenchCommand implements Callable<Integer> {
         Operation.all(number -> map.putAsync(key(number), payloads.of(number)), keys);
     }
 
-    private void show(Load level, Interval interval, long mostOnDisk, TextTable table) {
+    private void show(Load level, Interval interval, long maxDiskBytes, TextTable table) {
         if (!load.json()) {
             table.row(List.of(
                     level.toString(),
@@ -301,13 +303,13 @@ public final class BenchCommand implements Callable<Integer> {
                     Interval.text(interval.cpuUsPerOperation()),
                     Interval.text(interval.allocatedPerOperation()),
                     Interval.text(interval.syncsPerOperation()),
-                    TextTable.number(mostOnDisk >> 20),
+                    TextTable.number(maxDiskBytes >> 20),
                     TextTable.number(interval.failed())));
             return;
         }
         ObjectNode node = Json.object();
         node.put("operation", operation.name());
-        if (operation == What.read) {
+        if (operation == OperationKind.read) {
             node.put("reads", reads.name().toLowerCase(Locale.ROOT));
         }
         node.put("at", at.name());
@@ -320,7 +322,7 @@ public final class BenchCommand implements Callable<Integer> {
         node.put("payload", payload);
         level.describe(node);
         node.setAll(interval.json());
-        node.put("mostOnDiskBytes", mostOnDisk);
+        node.put("mostOnDiskBytes", maxDiskBytes);
         environment.out().println(Json.line(node));
         environment.out().flush();
     }

@@ -174,7 +174,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
             Operation append = number -> leader.log().appendAsync(payloads.of(number));
             Operation.all(append, ENTRIES);
             long index = leader.status().appliedIndex();
-            cluster.settle();
+            cluster.awaitApplied();
             progressLog.print("taking snapshots of %,d MiB", snapshotMib);
             for (int i = 0; i < cluster.count(); i++) {
                 cluster.member(i).log().compact(index, this::events);
@@ -208,7 +208,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
                 node.put("snapshotBytes", snapshotBytes);
                 node.put("heap", heapBytes);
                 node.put("receivedAtKill", atKill);
-                node.put("leastAfterwards", progress.least);
+                node.put("leastAfterwards", progress.minimum);
                 node.put("seconds", Interval.rounded(took));
                 node.put("megabytesPerSecond", Interval.rounded(progress.megabytesPerSecond()));
                 node.put("peakResidentBytes", peakResidentBytes());
@@ -281,7 +281,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
 
         /** Samples the progress of the transfer after the restart. */
         private final class Progress {
-            private long least = Long.MAX_VALUE;
+            private long minimum = Long.MAX_VALUE;
             private long firstNs;
             private long firstBytes;
             private long lastNs;
@@ -293,11 +293,11 @@ public final class JoinBenchCommand implements Callable<Integer> {
                 if (now == 0) {
                     return;
                 }
-                if (now > least && firstNs == 0) {
+                if (now > minimum && firstNs == 0) {
                     firstNs = System.nanoTime();
                     firstBytes = now;
                 }
-                least = Math.min(least, now);
+                minimum = Math.min(minimum, now);
                 lastNs = System.nanoTime();
                 lastBytes = now;
             }

@@ -34,7 +34,7 @@ final class LoadGenerator implements AutoCloseable {
     private final Meter meter;
     private final LongSupplier clockNs;
     private final Semaphore inFlight;
-    private final int most;
+    private final int maxInFlight;
     /** The time between scheduled operations; 0 in a closed loop. */
     private final double nsPerOperation;
 
@@ -71,14 +71,15 @@ final class LoadGenerator implements AutoCloseable {
         }
     }
 
-    private LoadGenerator(Operation operation, int most, double nsPerOperation, Meter meter, LongSupplier clockNs)
+    private LoadGenerator(
+            Operation operation, int maxInFlight, double nsPerOperation, Meter meter, LongSupplier clockNs)
             throws InterruptedException {
         this.operation = operation;
         this.meter = meter;
         this.clockNs = clockNs;
-        this.most = most;
+        this.maxInFlight = maxInFlight;
         this.nsPerOperation = nsPerOperation;
-        this.inFlight = new Semaphore(most);
+        this.inFlight = new Semaphore(maxInFlight);
         this.thread = new Thread(this::run, "bench-generator");
         this.thread.setDaemon(true);
         this.epoch = new Epoch(clockNs.getAsLong(), null);
@@ -88,7 +89,7 @@ final class LoadGenerator implements AutoCloseable {
 
     /** Starts a closed loop with {@code count} operations in flight. */
     static LoadGenerator inFlight(Operation operation, int count, Meter meter) throws InterruptedException {
-        return new LoadGenerator(operation, count, 0, meter, System::nanoTime).begun();
+        return new LoadGenerator(operation, count, 0, meter, System::nanoTime).started();
     }
 
     /** Starts an open loop with {@code rate} operations per second. */
@@ -99,10 +100,10 @@ final class LoadGenerator implements AutoCloseable {
     /** @param clockNs a clock like {@link System#nanoTime} */
     static LoadGenerator perSecond(Operation operation, double rate, Meter meter, LongSupplier clockNs)
             throws InterruptedException {
-        return new LoadGenerator(operation, MAX_IN_FLIGHT, 1e9 / rate, meter, clockNs).begun();
+        return new LoadGenerator(operation, MAX_IN_FLIGHT, 1e9 / rate, meter, clockNs).started();
     }
 
-    private LoadGenerator begun() {
+    private LoadGenerator started() {
         thread.start();
         return this;
     }
@@ -141,13 +142,13 @@ final class LoadGenerator implements AutoCloseable {
         Epoch before = latest.before;
         Epoch due = isOpenLoop() && before != null && fromNs < latest.beganNs ? before : latest;
         due.inFlight.incrementAndGet();
-        CompletableFuture<?> begun;
+        CompletableFuture<?> future;
         try {
-            begun = operation.begin(number);
+            future = operation.begin(number);
         } catch (RuntimeException e) {
-            begun = CompletableFuture.failedFuture(e);
+            future = CompletableFuture.failedFuture(e);
         }
-        begun.whenComplete((result, failure) -> {
+        future.whenComplete((result, failure) -> {
             if (failure == null) {
                 due.latencyNs.recordValue(Math.max(0, clockNs.getAsLong() - fromNs));
             } else {
@@ -157,7 +158,7 @@ final class LoadGenerator implements AutoCloseable {
             due.inFlight.decrementAndGet();
             inFlight.release();
         });
-        if (begun.isCompletedExceptionally()) {
+        if (future.isCompletedExceptionally()) {
             LockSupport.parkNanos(BACKOFF_NS);
         }
     }
@@ -201,11 +202,11 @@ final class LoadGenerator implements AutoCloseable {
         try {
             thread.interrupt();
             thread.join();
-            if (!inFlight.tryAcquire(most, TIMEOUT_S, TimeUnit.SECONDS)) {
-                throw new CommandException((most - inFlight.availablePermits())
+            if (!inFlight.tryAcquire(maxInFlight, TIMEOUT_S, TimeUnit.SECONDS)) {
+                throw new CommandException((maxInFlight - inFlight.availablePermits())
                         + " operations were still in flight after " + TIMEOUT_S + " s");
             }
-            inFlight.release(most);
+            inFlight.release(maxInFlight);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

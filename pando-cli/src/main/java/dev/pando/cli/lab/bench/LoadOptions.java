@@ -45,8 +45,8 @@ final class LoadOptions {
         checkRange("--members", members, 1, MAX_MEMBERS);
     }
 
-    void checkRange(String option, int value, int least, int most) {
-        check(value >= least && value <= most, option + " must be " + least + " to " + most + ", not " + value);
+    void checkRange(String option, int value, int min, int max) {
+        check(value >= min && value <= max, option + " must be " + min + " to " + max + ", not " + value);
     }
 
     void check(boolean holds, String otherwise) {

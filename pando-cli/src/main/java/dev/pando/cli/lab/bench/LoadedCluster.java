@@ -9,13 +9,13 @@ import java.util.stream.Stream;
 interface LoadedCluster extends AutoCloseable {
 
     /** The member that receives the requests. */
-    enum Where {
+    enum Target {
         leader,
         follower
     }
 
     /** Returns handles to that member, across which the load is spread. */
-    List<ClusterHandle> access(Where at) throws InterruptedException;
+    List<ClusterHandle> handles(Target at) throws InterruptedException;
 
     /** The cumulative resource usage of all processes involved, including this one. */
     Usage usage() throws InterruptedException;
@@ -24,7 +24,7 @@ interface LoadedCluster extends AutoCloseable {
     Stream<Path> folders();
 
     /** The size in bytes of the largest data directory. */
-    default long mostOnDisk() {
+    default long maxDiskBytes() {
         return folders().mapToLong(DiskUse::of).max().orElse(0);
     }
 

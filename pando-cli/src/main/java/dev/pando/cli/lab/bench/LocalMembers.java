@@ -96,8 +96,8 @@ final class LocalMembers implements LoadedCluster {
     }
 
     @Override
-    public List<ClusterHandle> access(Where at) throws InterruptedException {
-        return List.of(ClusterHandle.of(members.get(at == Where.leader ? leader() : follower())));
+    public List<ClusterHandle> handles(Target at) throws InterruptedException {
+        return List.of(ClusterHandle.of(members.get(at == Target.leader ? leader() : follower())));
     }
 
     @Override
@@ -106,7 +106,7 @@ final class LocalMembers implements LoadedCluster {
     }
 
     /** Waits until all members have applied what the leader has applied. */
-    void settle() throws InterruptedException {
+    void awaitApplied() throws InterruptedException {
         long index = members.get(leader()).status().appliedIndex();
         Await.until(() -> "all members have caught up", TIMEOUT, () -> members.stream()
                 .allMatch(member -> member.status().appliedIndex() >= index));

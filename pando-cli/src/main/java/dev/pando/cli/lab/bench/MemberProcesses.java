@@ -68,14 +68,14 @@ final class MemberProcesses implements LoadedCluster {
     }
 
     @Override
-    public List<ClusterHandle> access(Where at) throws InterruptedException {
+    public List<ClusterHandle> handles(Target at) throws InterruptedException {
         MemberProcess leader = cluster.leader().member();
-        MemberProcess asked = cluster.members().stream()
-                .filter(member -> at == Where.follower && member != leader)
+        MemberProcess contact = cluster.members().stream()
+                .filter(member -> at == Target.follower && member != leader)
                 .findFirst()
                 .orElse(leader);
         for (int i = 0; i < clientCount; i++) {
-            clients.add(cluster.connect(List.of(asked.address())));
+            clients.add(cluster.connect(List.of(contact.address())));
         }
         return clients.stream().map(ClusterHandle::of).toList();
     }

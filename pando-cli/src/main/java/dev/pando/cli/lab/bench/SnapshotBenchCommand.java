@@ -143,7 +143,7 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
             progressLog.print("%,.0f puts per second, alternating with and without snapshots", perSecond);
             Interval without;
             Interval during;
-            SnapshotTrigger.Taken slowest;
+            SnapshotTrigger.Measurement slowest;
             try (LoadGenerator generator = LoadGenerator.perSecond(put, perSecond, cluster::usage)) {
                 generator.intervalOf(2);
                 snapshots(); // warms up the JIT compiler for the snapshot code
@@ -153,13 +153,13 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
                 without = generator.intervalOf(seconds(slowest));
                 for (int round = 1; round < rounds; round++) {
                     generator.interval();
-                    SnapshotTrigger.Taken taken = snapshots();
+                    SnapshotTrigger.Measurement taken = snapshots();
                     during = during.and(generator.interval());
                     without = without.and(generator.intervalOf(seconds(taken)));
                     slowest = taken.time().compareTo(slowest.time()) > 0 ? taken : slowest;
                 }
             }
-            cluster.settle();
+            cluster.awaitApplied();
             double restoreSeconds = restore();
             return new Report(perSecond, without, during, slowest, restoreSeconds);
         }
@@ -173,18 +173,18 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
         }
 
         /** The snapshot's duration in seconds, but at least 1. */
-        private double seconds(SnapshotTrigger.Taken taken) {
+        private double seconds(SnapshotTrigger.Measurement taken) {
             return Math.max(1, taken.time().toMillis() / 1_000.0);
         }
 
         /** Takes a snapshot on all members and returns the slowest. */
-        private SnapshotTrigger.Taken snapshots() {
-            List<CompletableFuture<SnapshotTrigger.Taken>> all = triggers.stream()
+        private SnapshotTrigger.Measurement snapshots() {
+            List<CompletableFuture<SnapshotTrigger.Measurement>> all = triggers.stream()
                     .map(trigger -> trigger.take().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .toList();
-            SnapshotTrigger.Taken slowest = all.get(0).join();
-            for (CompletableFuture<SnapshotTrigger.Taken> one : all) {
-                SnapshotTrigger.Taken taken = one.join();
+            SnapshotTrigger.Measurement slowest = all.get(0).join();
+            for (CompletableFuture<SnapshotTrigger.Measurement> one : all) {
+                SnapshotTrigger.Measurement taken = one.join();
                 slowest = taken.time().compareTo(slowest.time()) > 0 ? taken : slowest;
             }
             progressLog.print(
@@ -213,14 +213,14 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
         private final double perSecond;
         private final Interval without;
         private final Interval during;
-        private final SnapshotTrigger.Taken slowest;
+        private final SnapshotTrigger.Measurement slowest;
         private final double restoreSeconds;
 
         Report(
                 double perSecond,
                 Interval without,
                 Interval during,
-                SnapshotTrigger.Taken slowest,
+                SnapshotTrigger.Measurement slowest,
                 double restoreSeconds) {
             this.perSecond = perSecond;
             this.without = without;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * accurate only under continuous load.
  */
 final class SnapshotTrigger implements CompactionPolicy {
-    private @Nullable CompletableFuture<Taken> wanted;
-    private @Nullable CompletableFuture<Taken> inFlight;
+    private @Nullable CompletableFuture<Measurement> wanted;
+    private @Nullable CompletableFuture<Measurement> inFlight;
     private long beganNs;
 
     /**
@@ -20,23 +20,23 @@ final class SnapshotTrigger implements CompactionPolicy {
      *
      * @param bytes the size of its file
      */
-    record Taken(Duration time, long bytes) {}
+    record Measurement(Duration time, long bytes) {}
 
     /** Requests a snapshot; the future completes when it is written. Only one request may be pending. */
-    synchronized CompletableFuture<Taken> take() {
-        CompletableFuture<Taken> future = new CompletableFuture<>();
+    synchronized CompletableFuture<Measurement> take() {
+        CompletableFuture<Measurement> future = new CompletableFuture<>();
         wanted = future;
         return future;
     }
 
     @Override
     public synchronized boolean isDue(Situation situation) {
-        CompletableFuture<Taken> ended = inFlight;
+        CompletableFuture<Measurement> ended = inFlight;
         if (ended != null) {
             inFlight = null;
-            ended.complete(new Taken(Duration.ofNanos(System.nanoTime() - beganNs), situation.snapshotBytes()));
+            ended.complete(new Measurement(Duration.ofNanos(System.nanoTime() - beganNs), situation.snapshotBytes()));
         }
-        CompletableFuture<Taken> next = wanted;
+        CompletableFuture<Measurement> next = wanted;
         if (next == null) {
             return false;
         }

@@ -22,7 +22,7 @@ final class CaRotation implements Fault {
     @Override
     public Injection inject() throws IOException, InterruptedException {
         certificates.replaceAuthority(this::triggerReload);
-        return Injection.past("rotated the certificate authority");
+        return Injection.completed("rotated the certificate authority");
     }
 
     /** Connects to each member, because a new connection makes it check its certificate files for changes. */

@@ -45,9 +45,9 @@ final class Certificates {
     }
 
     /** Called after one owner's files have changed. */
-    interface Change {
+    interface Reloader {
         /** Returns once the new files are in use. */
-        void made() throws IOException, InterruptedException;
+        void awaitReload() throws IOException, InterruptedException;
     }
 
     /** @param folder the directory for all files; created if missing */
@@ -93,35 +93,35 @@ final class Certificates {
             return known;
         }
         Path own = Files.createDirectories(folder.resolve(user));
-        TlsOptions made = TlsOptions.of(own.resolve("own.crt"), own.resolve("own.key"), own.resolve("ca.crt"))
+        TlsOptions options = TlsOptions.of(own.resolve("own.crt"), own.resolve("own.key"), own.resolve("ca.crt"))
                 .expectedName(KeytoolAuthority.MEMBER_NAME);
-        files.put(user, made);
-        replace(made.key(), current.of(user).key());
-        replace(made.certificate(), current.of(user).certificate());
-        replace(made.authorities(), current.authority());
-        return made;
+        files.put(user, options);
+        replace(options.key(), current.of(user).key());
+        replace(options.certificate(), current.of(user).certificate());
+        replace(options.authorities(), current.authority());
+        return options;
     }
 
     /**
      * Rotates the CA in three steps: trust both CAs, switch to certificates from the new CA, then trust only the new
      * CA. Each step is applied to all owners, one at a time, before the next begins.
      */
-    void replaceAuthority(Change change) throws IOException, InterruptedException {
+    void replaceAuthority(Reloader reloader) throws IOException, InterruptedException {
         Generation next = nextGeneration();
-        trust(current.authority() + next.authority(), change);
+        trust(current.authority() + next.authority(), reloader);
         for (Map.Entry<String, TlsOptions> user : files.entrySet()) {
             replace(user.getValue().key(), next.of(user.getKey()).key());
             replace(user.getValue().certificate(), next.of(user.getKey()).certificate());
-            change.made();
+            reloader.awaitReload();
         }
-        trust(next.authority(), change);
+        trust(next.authority(), reloader);
         current = next;
     }
 
-    private void trust(String certificates, Change change) throws IOException, InterruptedException {
+    private void trust(String certificates, Reloader reloader) throws IOException, InterruptedException {
         for (TlsOptions each : files.values()) {
             replace(each.authorities(), certificates);
-            change.made();
+            reloader.awaitReload();
         }
     }
 

@@ -67,7 +67,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private static final int MAX_OPERATIONS_PER_SECOND = 10_000;
     private static final BigDecimal MIN_MINUTES = new BigDecimal("0.05");
     private static final BigDecimal MAX_MINUTES = new BigDecimal("1440");
-    private static final String ENCLOSED = "--enclosed";
+    private static final String SANDBOXED_FLAG = "--enclosed";
 
     /** Small segments, so that members notice a full disk within a second. */
     private static final List<String> SEGMENTS = List.of("--segment", "16KiB");
@@ -180,7 +180,7 @@ public final class ChaosCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions tuning = new ClusterOptions();
 
-    @Option(names = ENCLOSED, hidden = true, description = "Internal: already running in the namespace sandbox.")
+    @Option(names = SANDBOXED_FLAG, hidden = true, description = "Internal: already running in the namespace sandbox.")
     private boolean isSandboxed;
 
     public ChaosCommand(CliContext environment) {
@@ -223,7 +223,8 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private List<String> sandboxArguments() {
         return Stream.concat(
-                        spec.commandLine().getParent().getParseResult().originalArgs().stream(), Stream.of(ENCLOSED))
+                        spec.commandLine().getParent().getParseResult().originalArgs().stream(),
+                        Stream.of(SANDBOXED_FLAG))
                 .toList();
     }
 

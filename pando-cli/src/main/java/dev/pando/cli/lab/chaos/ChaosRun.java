@@ -129,13 +129,13 @@ final class ChaosRun {
     /** Runs the clients and the nemesis. Returns the time at which the nemesis finished or gave up. */
     private long runClientsAndFaults(List<Runnable> clients, Nemesis nemesis, List<String> violations)
             throws IOException, InterruptedException {
-        try (Clients atWork = new Clients(clients, everyNs(clients.size()))) {
-            atWork.start();
+        try (Clients running = new Clients(clients, intervalNs(clients.size()))) {
+            running.start();
             progressLog.print("%d clients %s", clients.size(), workload.label());
             injectFaults(nemesis, violations);
             long endNs = calls.nowNs();
-            atWork.end();
-            Throwable failure = atWork.failure();
+            running.end();
+            Throwable failure = running.failure();
             if (failure != null) {
                 violations.add("a client failed: " + failure);
             }
@@ -146,13 +146,13 @@ final class ChaosRun {
     private void injectFaults(Nemesis nemesis, List<String> violations) throws IOException, InterruptedException {
         long untilNs = calls.nowNs() + settings.time().toNanos();
         try (Progress progress = Progress.of(environment, "chaos", 100, " %", 1)) {
-            nemesis.run(untilNs, part -> progress.stepTo(Math.round(part * 100)));
+            nemesis.run(untilNs, fraction -> progress.stepTo(Math.round(fraction * 100)));
         } catch (RuntimeException e) {
             violations.add(ErrorReport.of(e).message());
         }
     }
 
-    private long everyNs(int clients) {
+    private long intervalNs(int clients) {
         return 1_000_000_000L * clients / settings.operationsPerSecond();
     }
 

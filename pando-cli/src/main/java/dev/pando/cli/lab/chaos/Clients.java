@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class Clients implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
-    private final long everyNs;
+    private final long intervalNs;
     private volatile boolean ended;
     private volatile @Nullable Throwable failure;
 
     /**
      * @param clients each performs one step per call
-     * @param everyNs the minimum time between the starts of a client's consecutive steps
+     * @param intervalNs the minimum time between the starts of a client's consecutive steps
      */
-    Clients(List<Runnable> clients, long everyNs) {
+    Clients(List<Runnable> clients, long intervalNs) {
 
-        this.everyNs = everyNs;
+        this.intervalNs = intervalNs;
         for (Runnable client : clients) {
-            long delayNs = everyNs * threads.size() / clients.size();
+            long delayNs = intervalNs * threads.size() / clients.size();
             Thread thread = new Thread(() -> run(client, delayNs), "chaos-client-" + threads.size());
             thread.setDaemon(true);
             threads.add(thread);
@@ -38,7 +38,7 @@ final class Clients implements AutoCloseable {
         try {
             TimeUnit.NANOSECONDS.sleep(delayNs);
             while (!ended) {
-                long nextNs = System.nanoTime() + everyNs;
+                long nextNs = System.nanoTime() + intervalNs;
                 client.run();
                 TimeUnit.NANOSECONDS.sleep(Math.max(0, nextNs - System.nanoTime()));
             }
@@ -50,7 +50,8 @@ final class Clients implements AutoCloseable {
     }
 
     /** The unexpected exception that terminated a client, or null. */
-    @Nullable Throwable failure() {
+    @Nullable
+    Throwable failure() {
         return failure;
     }
 

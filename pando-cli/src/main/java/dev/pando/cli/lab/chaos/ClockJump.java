@@ -28,12 +28,12 @@ final class ClockJump implements Fault {
 
     @Override
     public Injection inject() throws IOException, InterruptedException {
-        List<MemberProcess> wrong = List.copyOf(victims.some());
+        List<MemberProcess> skewed = List.copyOf(victims.some());
         int hours = 1 + random.nextInt(random.nextBoolean() ? 24 : MAX_HOURS);
         int difference = random.nextBoolean() ? hours : -hours;
-        set(wrong, Duration.ofHours(difference));
-        String what = "shifted the clocks of %s by %+,d h".formatted(Names.of(wrong), difference);
-        return new Injection(what, Set.of(), () -> set(wrong, Duration.ZERO));
+        set(skewed, Duration.ofHours(difference));
+        String what = "shifted the clocks of %s by %+,d h".formatted(Names.of(skewed), difference);
+        return new Injection(what, Set.of(), () -> set(skewed, Duration.ZERO));
     }
 
     private void set(List<MemberProcess> members, Duration difference) throws IOException {

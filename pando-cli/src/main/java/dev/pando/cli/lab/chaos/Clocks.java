@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 final class Clocks {
     private static final String SOURCE = "wallclock.c";
-    private static final Duration TRIAL = Duration.ofDays(100);
+    private static final Duration PROBE_OFFSET = Duration.ofDays(100);
 
     private final Path library;
     private final Path folder;
@@ -45,20 +45,20 @@ final class Clocks {
 
     /** Tests that preloading works. It fails for statically linked programs and where preloading is forbidden. */
     private boolean preloadWorks() throws IOException, InterruptedException {
-        int nobody = 0;
+        int unusedNumber = 0;
         List<String> command =
-                with(nobody, new ProgramCommand(List.of("date", "+%s"))).prefix();
-        set(nobody, TRIAL);
-        Commands.Ended date = Commands.ended(command);
-        long rightSeconds = System.currentTimeMillis() / 1000;
+                with(unusedNumber, new ProgramCommand(List.of("date", "+%s"))).prefix();
+        set(unusedNumber, PROBE_OFFSET);
+        Commands.Result date = Commands.execute(command);
+        long actualSeconds = System.currentTimeMillis() / 1000;
         return date.exitCode() == 0
                 && date.output().matches("\\d{1,18}")
-                && Long.parseLong(date.output()) - rightSeconds > TRIAL.toSeconds() / 2;
+                && Long.parseLong(date.output()) - actualSeconds > PROBE_OFFSET.toSeconds() / 2;
     }
 
     private static boolean compiles(Path source, Path library) throws InterruptedException {
         try {
-            return Commands.ended(List.of(
+            return Commands.execute(List.of(
                                     "cc", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl"))
                             .exitCode()
                     == 0;

@@ -14,25 +14,25 @@ final class Commands {
     private Commands() {}
 
     /** A command's exit code and output. */
-    record Ended(int exitCode, String output) {}
+    record Result(int exitCode, String output) {}
 
     /** @throws CommandException if it fails */
     static void run(String... command) throws IOException, InterruptedException {
-        Ended ended = ended(List.of(command));
-        if (ended.exitCode() != 0) {
+        Result result = execute(List.of(command));
+        if (result.exitCode() != 0) {
             throw new CommandException(
-                    "`" + String.join(" ", command) + "` failed: " + ended.output() + "; use --network relay");
+                    "`" + String.join(" ", command) + "` failed: " + result.output() + "; use --network relay");
         }
     }
 
-    static Ended ended(List<String> command) throws IOException, InterruptedException {
+    static Result execute(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             process.destroyForcibly();
-            return new Ended(-1, "timed out");
+            return new Result(-1, "timed out");
         }
-        return new Ended(process.exitValue(), output.strip());
+        return new Result(process.exitValue(), output.strip());
     }
 }

@@ -47,7 +47,7 @@ interface Fault {
         }
 
         /** A fault that is already over and needs no healing. */
-        static Injection past(String what) {
+        static Injection completed(String what) {
             return new Injection(what, Set.of(), () -> {});
         }
     }

@@ -20,20 +20,20 @@ final class Histories {
     private record Event(long atNs, boolean isEnd, int call) {}
 
     /**
-     * @param asked maps a call to its operation
-     * @param answered maps a call to the result that its client saw; empty if there was none
+     * @param operationOf maps a call to its operation
+     * @param resultOf maps a call to the result that its client saw; empty if there was none
      */
     static <C extends Call> History of(
-            List<C> calls, Function<C, Operation> asked, Function<C, Optional<Result>> answered) {
+            List<C> calls, Function<C, Operation> operationOf, Function<C, Optional<Result>> resultOf) {
         History history = new History();
         long[] ids = new long[calls.size()];
         for (Event event : inOrder(calls)) {
             C call = calls.get(event.call());
             if (!event.isEnd()) {
-                ids[event.call()] = history.invoke(call.client(), asked.apply(call), event.atNs());
+                ids[event.call()] = history.invoke(call.client(), operationOf.apply(call), event.atNs());
             } else if (call.outcome() != Call.Outcome.UNKNOWN) {
                 long id = ids[event.call()];
-                answered.apply(call)
+                resultOf.apply(call)
                         .ifPresentOrElse(
                                 result -> history.completed(id, event.atNs(), result), () -> history.failed(id));
             }

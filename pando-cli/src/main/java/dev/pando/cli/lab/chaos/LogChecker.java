@@ -23,31 +23,31 @@ final class LogChecker {
     /**
      * Returns the first violation in each observed log, one sentence each.
      *
-     * @param readings at least one observed log
+     * @param logs at least one observed log
      */
-    static List<String> violations(List<AppendCall> calls, List<ObservedLog> readings) {
-        History history = Histories.of(calls, call -> new Operation.Write("log", call.value()), LogChecker::answer);
+    static List<String> violations(List<AppendCall> calls, List<ObservedLog> logs) {
+        History history = Histories.of(calls, call -> new Operation.Write("log", call.value()), LogChecker::resultOf);
         ObservedLog longest = Collections.max(
-                readings, Comparator.comparingInt(reading -> reading.entries().size()));
+                logs, Comparator.comparingInt(observed -> observed.entries().size()));
         List<String> violations = new ArrayList<>();
-        for (ObservedLog reading : readings) {
-            gap(reading)
-                    .or(() -> earlyEnd(reading))
-                    .or(() -> Optional.ofNullable(LogOrder.check(reading.appends(), history))
+        for (ObservedLog observed : logs) {
+            gap(observed)
+                    .or(() -> earlyEnd(observed))
+                    .or(() -> Optional.ofNullable(LogOrder.check(observed.appends(), history))
                             .map(Violation::getMessage))
-                    .or(() -> difference(reading, longest))
-                    .ifPresent(what -> violations.add(reading.who() + ": " + what));
+                    .or(() -> difference(observed, longest))
+                    .ifPresent(what -> violations.add(observed.reader() + ": " + what));
         }
         return violations;
     }
 
-    private static Optional<Result> answer(AppendCall call) {
+    private static Optional<Result> resultOf(AppendCall call) {
         return Optional.ofNullable(call.where()).map(where -> new Result.Written(where.index(), where.term()));
     }
 
-    private static Optional<String> gap(ObservedLog reading) {
+    private static Optional<String> gap(ObservedLog observed) {
         long before = 0;
-        for (CommittedWrite entry : reading.entries()) {
+        for (CommittedWrite entry : observed.entries()) {
             if (entry.index() != before + 1) {
                 return Optional.of("entry " + entry.index() + " came after " + before);
             }
@@ -56,17 +56,17 @@ final class LogChecker {
         return Optional.empty();
     }
 
-    private static Optional<String> earlyEnd(ObservedLog reading) {
-        return Optional.ofNullable(reading.failure())
-                .map(why -> "reading stopped after entry " + reading.entries().size() + ": " + why);
+    private static Optional<String> earlyEnd(ObservedLog observed) {
+        return Optional.ofNullable(observed.failure())
+                .map(why -> "reading stopped after entry " + observed.entries().size() + ": " + why);
     }
 
-    private static Optional<String> difference(ObservedLog reading, ObservedLog longest) {
-        for (int i = 0; i < reading.entries().size(); i++) {
-            CommittedWrite own = reading.entries().get(i);
+    private static Optional<String> difference(ObservedLog observed, ObservedLog longest) {
+        for (int i = 0; i < observed.entries().size(); i++) {
+            CommittedWrite own = observed.entries().get(i);
             CommittedWrite other = longest.entries().get(i);
             if (!own.equals(other)) {
-                return Optional.of("has " + own + ", where " + longest.who() + " has " + other);
+                return Optional.of("has " + own + ", where " + longest.reader() + " has " + other);
             }
         }
         return Optional.empty();

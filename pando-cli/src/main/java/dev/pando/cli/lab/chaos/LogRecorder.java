@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class LogRecorder {
     private static final int TIMEOUT_SECONDS = 60;
 
-    private final String who;
+    private final String reader;
 
     // Guarded by this.
     private final List<CommittedWrite> entries = new ArrayList<>();
@@ -20,13 +20,13 @@ final class LogRecorder {
     private boolean hasEnded;
     private @Nullable String failure;
 
-    private LogRecorder(String who) {
-        this.who = who;
+    private LogRecorder(String reader) {
+        this.reader = reader;
     }
 
     /** Starts recording. */
-    static LogRecorder to(Listener listener, String who) {
-        LogRecorder recorder = new LogRecorder(who);
+    static LogRecorder to(Listener listener, String reader) {
+        LogRecorder recorder = new LogRecorder(reader);
         Thread thread = new Thread(() -> recorder.run(listener), "chaos-listener");
         thread.setDaemon(true);
         thread.start();
@@ -35,14 +35,14 @@ final class LogRecorder {
 
     private void run(Listener listener) {
         try {
-            listener.forEach(this::note);
+            listener.forEach(this::add);
             end(null);
         } catch (RuntimeException e) {
             end(e.toString());
         }
     }
 
-    private synchronized void note(Entry entry) {
+    private synchronized void add(Entry entry) {
         entries.add(ObservedLog.of(entry));
         lastIndex = entry.index();
         notifyAll();
@@ -61,12 +61,12 @@ final class LogRecorder {
             long leftNs = deadlineNs - System.nanoTime();
             if (leftNs <= 0) {
                 return new ObservedLog(
-                        who,
+                        reader,
                         List.copyOf(entries),
                         "the remaining entries did not arrive within " + TIMEOUT_SECONDS + " s");
             }
             TimeUnit.NANOSECONDS.timedWait(this, leftNs);
         }
-        return new ObservedLog(who, List.copyOf(entries), failure);
+        return new ObservedLog(reader, List.copyOf(entries), failure);
     }
 }

@@ -80,10 +80,10 @@ final class LogWorkload implements Workload {
 
     @Override
     public List<String> violations() throws InterruptedException {
-        List<ObservedLog> readings = new ArrayList<>(ofMembers);
+        List<ObservedLog> logs = new ArrayList<>(ofMembers);
         for (LogRecorder recorder : listeners) {
-            readings.add(recorder.upTo(lastAcknowledgedIndex.get()));
+            logs.add(recorder.upTo(lastAcknowledgedIndex.get()));
         }
-        return LogChecker.violations(calls.ended(AppendCall.class), readings);
+        return LogChecker.violations(calls.ended(AppendCall.class), logs);
     }
 }

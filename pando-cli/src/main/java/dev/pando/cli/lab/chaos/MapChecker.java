@@ -35,7 +35,7 @@ final class MapChecker {
                 byKey.computeIfAbsent(call.key(), key -> new ArrayList<>()).add(call));
         byKey.values()
                 .forEach(ofKey ->
-                        checker.checkKey(Histories.of(ofKey, MapChecker::operation, call -> answer(call, values))));
+                        checker.checkKey(Histories.of(ofKey, MapChecker::operation, call -> resultOf(call, values))));
         return checker;
     }
 
@@ -76,7 +76,7 @@ final class MapChecker {
     /** Checks that no compare-and-set was rejected while reporting the very value that it expected. */
     private void checkRejections(Collection<MapCall> calls, Map<Long, Long> values) {
         for (MapCall call : calls) {
-            Long held = heldInstead(call, values);
+            Long held = conflictingValue(call, values);
             if (held != null && held == call.expected()) {
                 violations.add(
                         "client %d's compare-and-set of key %s to %d was rejected, although the key held the expected value"
@@ -86,7 +86,7 @@ final class MapChecker {
     }
 
     /** The value that the key held when a compare-and-set was rejected; null if it was not, or the value is unknown. */
-    private static @Nullable Long heldInstead(MapCall call, Map<Long, Long> values) {
+    private static @Nullable Long conflictingValue(MapCall call, Map<Long, Long> values) {
         boolean isRejection = call.kind() == Kind.CAS && call.outcome() == Outcome.FAIL;
         return isRejection ? values.get(call.version()) : null;
     }
@@ -99,11 +99,11 @@ final class MapChecker {
         };
     }
 
-    private static Optional<Result> answer(MapCall call, Map<Long, Long> values) {
+    private static Optional<Result> resultOf(MapCall call, Map<Long, Long> values) {
         if (call.outcome() == Outcome.OK) {
             return Optional.of(result(call));
         }
-        return Optional.ofNullable(heldInstead(call, values))
+        return Optional.ofNullable(conflictingValue(call, values))
                 .filter(held -> held != call.expected())
                 .map(Result.Found::new);
     }

@@ -19,7 +19,7 @@ final class MapWorkload implements Workload {
     private final ChaosRun.Settings settings;
     private final Calls calls;
     private final AtomicLong lastValue = new AtomicLong();
-    private final List<String> unanswered = new ArrayList<>();
+    private final List<String> failedReads = new ArrayList<>();
 
     MapWorkload(ChaosRun.Settings settings, Calls calls) {
         this.settings = settings;
@@ -60,7 +60,7 @@ final class MapWorkload implements Workload {
         MapClient client = clientOf(number, ReplicatedMap.of(connection, MAP));
         for (int key = 0; key < settings.keys(); key++) {
             if (client.read(MapClient.key(key)).outcome() != Call.Outcome.OK) {
-                unanswered.add("%s failed to read key %s although all faults are healed"
+                failedReads.add("%s failed to read key %s although all faults are healed"
                         .formatted(member, MapClient.key(key)));
             }
         }
@@ -68,7 +68,7 @@ final class MapWorkload implements Workload {
 
     @Override
     public List<String> violations() {
-        List<String> violations = new ArrayList<>(unanswered);
+        List<String> violations = new ArrayList<>(failedReads);
         violations.addAll(MapChecker.of(calls.ended(MapCall.class)).violations());
         return violations;
     }

@@ -27,6 +27,7 @@ final class MembershipChurn implements Fault {
         MemberProcess leaving = victims.one();
         cluster.leave(leaving);
         faultEnvironment.forget(leaving);
-        return Injection.past("member %s joined and member %s left".formatted(Names.of(joined), Names.of(leaving)));
+        return Injection.completed(
+                "member %s joined and member %s left".formatted(Names.of(joined), Names.of(leaving)));
     }
 }

@@ -52,12 +52,12 @@ final class NamespaceNetwork implements Network {
     /** Tests for netem, which some kernels lack, and for the tc command. */
     private static boolean netemWorks() throws IOException, InterruptedException {
         try {
-            Commands.Ended ended =
-                    Commands.ended(List.of("tc", "qdisc", "add", "dev", BRIDGE, "root", "netem", "delay", "1ms"));
-            if (ended.exitCode() == 0) {
+            Commands.Result result =
+                    Commands.execute(List.of("tc", "qdisc", "add", "dev", BRIDGE, "root", "netem", "delay", "1ms"));
+            if (result.exitCode() == 0) {
                 run("tc", "qdisc", "del", "dev", BRIDGE, "root");
             }
-            return ended.exitCode() == 0;
+            return result.exitCode() == 0;
         } catch (IOException e) {
             return false; // tc is not installed
         }

@@ -27,7 +27,7 @@ import java.util.function.DoubleConsumer;
  */
 final class Nemesis {
     private static final int MAX_IDLE_MS = 3_000;
-    private static final int SECOND_PERCENT = 30;
+    private static final int SECOND_FAULT_PERCENT = 30;
 
     /** The faults that stay active until healed, and so can overlap with another. */
     private static final Set<FaultKind> SUSTAINED = EnumSet.of(
@@ -44,7 +44,7 @@ final class Nemesis {
     private final Cluster cluster;
     private final List<Fault> faults;
     private final Random random;
-    private final Duration longest;
+    private final Duration maxFaultDuration;
     private final Calls calls;
     private final Availability availability;
     private final ProgressLog progressLog;
@@ -52,21 +52,21 @@ final class Nemesis {
 
     /**
      * @param faults the faults to choose from
-     * @param longest the maximum time that a fault stays active
+     * @param maxFaultDuration the maximum time that a fault stays active
      * @param availability is told whether a majority is healthy
      */
     Nemesis(
             Cluster cluster,
             List<Fault> faults,
             Random random,
-            Duration longest,
+            Duration maxFaultDuration,
             Calls calls,
             Availability availability,
             ProgressLog progressLog) {
         this.cluster = cluster;
         this.faults = List.copyOf(faults);
         this.random = random;
-        this.longest = longest;
+        this.maxFaultDuration = maxFaultDuration;
         this.calls = calls;
         this.availability = availability;
         this.progressLog = progressLog;
@@ -98,11 +98,11 @@ final class Nemesis {
         List<Fault> more = faults.stream()
                 .filter(fault -> SUSTAINED.contains(fault.kind()) && fault.kind() != first)
                 .toList();
-        if (SUSTAINED.contains(first) && !more.isEmpty() && random.nextInt(100) < SECOND_PERCENT) {
+        if (SUSTAINED.contains(first) && !more.isEmpty() && random.nextInt(100) < SECOND_FAULT_PERCENT) {
             inject(more, injections);
         }
         if (SUSTAINED.contains(first)) {
-            Thread.sleep(random.nextInt((int) longest.toMillis()));
+            Thread.sleep(random.nextInt((int) maxFaultDuration.toMillis()));
         }
         for (Map.Entry<FaultKind, Injection> injection : injections.entrySet()) {
             if (injection.getValue().effect().tookEffect()) {
@@ -114,7 +114,7 @@ final class Nemesis {
         for (Injection injection : latestFirst) {
             injection.healer().heal();
         }
-        tellAvailability(List.of());
+        updateAvailability(List.of());
         awaitService();
         for (MemberProcess member : cluster.members()) {
             if (!member.isRunning()) {
@@ -128,12 +128,12 @@ final class Nemesis {
         Fault fault = choice.get(random.nextInt(choice.size()));
         Injection injection = fault.inject();
         injections.put(fault.kind(), injection);
-        tellAvailability(injections.values());
+        updateAvailability(injections.values());
         progressLog.print("%s", injection.what());
         return fault.kind();
     }
 
-    private void tellAvailability(Collection<Injection> injections) {
+    private void updateAvailability(Collection<Injection> injections) {
         Set<MemberProcess> victims = new HashSet<>();
         injections.forEach(injection -> victims.addAll(injection.victims()));
         int members = cluster.members().size();
@@ -142,7 +142,7 @@ final class Nemesis {
 
     /** Three times the maximum fault duration of ten election timeouts, but at least the minimum. */
     private Duration recoveryLimit() {
-        Duration limit = longest.multipliedBy(3);
+        Duration limit = maxFaultDuration.multipliedBy(3);
         return limit.compareTo(MIN_RECOVERY_LIMIT) < 0 ? MIN_RECOVERY_LIMIT : limit;
     }
 

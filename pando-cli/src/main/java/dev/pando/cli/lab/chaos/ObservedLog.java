@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log as one reader received it, from the beginning.
  *
- * @param who the reader's name, for messages
+ * @param reader the reader's name, for messages
  * @param entries the entries of all kinds, in the order received
  * @param failure why reading stopped early; null if all expected entries arrived
  */
 record ObservedLog(
-        String who, List<CommittedWrite> entries, @Nullable String failure) {
+        String reader,
+        List<CommittedWrite> entries,
+        @Nullable String failure) {
     /** The value recorded for an entry that the cluster appended itself. */
     static final long NO_VALUE = 0;
 

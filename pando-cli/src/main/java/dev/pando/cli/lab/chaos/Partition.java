@@ -56,10 +56,10 @@ final class Partition implements Fault {
         for (Cut cut : cuts) {
             network.cut(cut.from(), cut.to());
         }
-        Set<MemberProcess> hit = victims(shape, all, firstIsInMajority);
+        Set<MemberProcess> affected = victims(shape, all, firstIsInMajority);
         return new Injection(
-                "partitioned %s (%s)".formatted(Names.of(hit), shape.name().toLowerCase(Locale.ROOT)),
-                hit,
+                "partitioned %s (%s)".formatted(Names.of(affected), shape.name().toLowerCase(Locale.ROOT)),
+                affected,
                 network::heal);
     }
 

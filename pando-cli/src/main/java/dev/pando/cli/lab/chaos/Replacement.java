@@ -28,7 +28,7 @@ final class Replacement implements Fault {
         lost.deleteData();
         MemberProcess replacement = cluster.replace(lost);
         faultEnvironment.forget(lost);
-        return Injection.past("deleted the data of member %s and replaced it with member %s"
+        return Injection.completed("deleted the data of member %s and replaced it with member %s"
                 .formatted(Names.of(lost), Names.of(replacement)));
     }
 }

@@ -26,6 +26,6 @@ final class RollingRestart implements Fault {
             }
             cluster.resume(member);
         }
-        return Injection.past("restarted all members in turn");
+        return Injection.completed("restarted all members in turn");
     }
 }

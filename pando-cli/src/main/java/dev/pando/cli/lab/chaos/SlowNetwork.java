@@ -10,7 +10,7 @@ import java.util.Set;
 /** Fault: delays some members' traffic by less than an election timeout, and adds packet loss. */
 final class SlowNetwork implements Fault {
     private static final int MAX_DELAY_MS = 160;
-    private static final int JITTER_PART = 4;
+    private static final int JITTER_DIVISOR = 4;
     private static final int MAX_LOSS_PERCENT = 10;
 
     private final Network network;
@@ -23,7 +23,7 @@ final class SlowNetwork implements Fault {
         this.network = network;
         this.victims = victims;
         this.random = random;
-        this.maxDelayMs = (int) Math.min(MAX_DELAY_MS, Math.max(1, electionTimeout.toMillis() / JITTER_PART));
+        this.maxDelayMs = (int) Math.min(MAX_DELAY_MS, Math.max(1, electionTimeout.toMillis() / JITTER_DIVISOR));
     }
 
     @Override
@@ -37,7 +37,7 @@ final class SlowNetwork implements Fault {
         Duration delay = Duration.ofMillis(1 + random.nextInt(maxDelayMs));
         int loss = random.nextInt(MAX_LOSS_PERCENT + 1);
         for (MemberProcess member : slowed) {
-            network.slow(member, delay, delay.dividedBy(JITTER_PART), loss);
+            network.slow(member, delay, delay.dividedBy(JITTER_DIVISOR), loss);
         }
         String what = "delayed the traffic of %s by %,d ms, with %d %% packet loss"
                 .formatted(Names.of(slowed), delay.toMillis(), loss);

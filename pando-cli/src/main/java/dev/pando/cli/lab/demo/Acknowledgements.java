@@ -28,8 +28,8 @@ final class Acknowledgements {
     private boolean marked;
 
     private long markNs;
-    private boolean answered;
-    private long answeredNs;
+    private boolean isAcknowledgedSinceMark;
+    private long firstSinceMarkNs;
 
     /** @param progress receives the total count after each acknowledgement */
     Acknowledgements(LongConsumer progress) {
@@ -53,9 +53,9 @@ final class Acknowledgements {
             gaps.acknowledged(nowNs);
             lastIndex = Math.max(lastIndex, index);
             progress.accept(count);
-            if (marked && !answered && submittedNs - markNs >= 0) {
-                answered = true;
-                answeredNs = nowNs;
+            if (marked && !isAcknowledgedSinceMark && submittedNs - markNs >= 0) {
+                isAcknowledgedSinceMark = true;
+                firstSinceMarkNs = nowNs;
             }
             changed.signalAll();
         } finally {
@@ -111,7 +111,7 @@ final class Acknowledgements {
         try {
             marked = true;
             markNs = nowNs;
-            answered = false;
+            isAcknowledgedSinceMark = false;
         } finally {
             lock.unlock();
         }
@@ -126,14 +126,14 @@ final class Acknowledgements {
         lock.lock();
         try {
             long leftNs = limit.toNanos();
-            while (!answered) {
+            while (!isAcknowledgedSinceMark) {
                 check();
                 if (leftNs <= 0) {
                     throw stalled(limit);
                 }
                 leftNs = changed.awaitNanos(leftNs);
             }
-            return answeredNs;
+            return firstSinceMarkNs;
         } finally {
             lock.unlock();
         }

@@ -20,7 +20,7 @@ import java.util.Random;
  */
 final class Demo {
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
-    private static final int SMALLEST_THAT_FAILS_OVER = 3;
+    private static final int MIN_MEMBERS_FOR_FAILOVER = 3;
 
     private final Input input;
     private final Settings settings;
@@ -128,14 +128,14 @@ final class Demo {
         member.kill();
         senders.acknowledgements().mark(System.nanoTime());
         gate.openTo(beforeLeave);
-        boolean failsOver = settings.members() >= SMALLEST_THAT_FAILS_OVER;
+        boolean failsOver = settings.members() >= MIN_MEMBERS_FOR_FAILOVER;
         if (!failsOver) {
             cluster.resume(member);
         }
-        long answeredNs = half < input.lines()
+        long acknowledgedNs = half < input.lines()
                 ? senders.acknowledgements().awaitFirstSinceMark(STALL_TIMEOUT)
                 : firstEntryAfter(leader.term());
-        Duration failover = Duration.ofNanos(answeredNs - killedNs);
+        Duration failover = Duration.ofNanos(acknowledgedNs - killedNs);
         progressLog.print(
                 "killed the leader, %s, with SIGKILL: appends resumed after %,d ms", member, failover.toMillis());
         if (failsOver) {

@@ -144,7 +144,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private void checkUsage() {
-        if (!scenario.canHave(members())) {
+        if (!scenario.supportsMembers(members())) {
             throw usageError("--members must be %s with --scenario %s, not %d"
                     .formatted(scenario.memberRange(), scenario.label(), members()));
         }

@@ -82,7 +82,7 @@ final class DisturbedJoin {
                     Await.until(
                             () -> "%s (joiner: %s, seed: %s)".formatted(kill.step(), joiner, seed),
                             driver.limit(),
-                            () -> isThere(joiner, client));
+                            () -> hasReachedStep(joiner, client));
                 }
             }
             case JOINED -> joiner.awaitUp(driver.limit());
@@ -92,7 +92,7 @@ final class DisturbedJoin {
         }
     }
 
-    private boolean isThere(MemberProcess joiner, PandoClient client) {
+    private boolean hasReachedStep(MemberProcess joiner, PandoClient client) {
         if (!joiner.isRunning()) {
             throw joiner.failure("exited while joining");
         }

@@ -70,7 +70,7 @@ final class DisturbedLeave {
             Await.until(
                     () -> leaver + " is removed from the membership",
                     driver.limit(),
-                    () -> leaving.isDone() || !isThere(observer));
+                    () -> leaving.isDone() || !isStillMember(observer));
         }
         Thread.sleep(kill.delayMs());
         driver.kill(victim);
@@ -86,28 +86,28 @@ final class DisturbedLeave {
 
     /** Finishes an abandoned leave: requests it again unless the first request took effect. */
     private void retryLeave(PandoClient observer) throws InterruptedException {
-        AtomicBoolean wasStillThere = new AtomicBoolean();
+        AtomicBoolean wasStillMember = new AtomicBoolean();
         Await.until(() -> leaver + " has left on a second attempt", LEAVE_LIMIT, () -> {
-            if (!isThere(observer)) {
+            if (!isStillMember(observer)) {
                 return true;
             }
             try (PandoClient client = cluster.connect(List.of(leaver.address()))) {
                 client.leave();
-                wasStillThere.set(true);
+                wasStillMember.set(true);
             } catch (RaftException e) {
                 // The member may be starting or exiting. The next membership check decides.
             }
             return false;
         });
-        if (wasStillThere.get()) {
+        if (wasStillMember.get()) {
             driver.stats().undone();
         }
         driver.progressLog()
-                .print("%s %s", leaver, wasStillThere.get() ? "left on a second attempt" : "had already left");
+                .print("%s %s", leaver, wasStillMember.get() ? "left on a second attempt" : "had already left");
     }
 
     /** Whether the leaver is still a member, or its removal is not known to be committed. */
-    private boolean isThere(PandoClient observer) {
+    private boolean isStillMember(PandoClient observer) {
         try {
             Status status = observer.status();
             return status.rosterIndex() > status.commitIndex()

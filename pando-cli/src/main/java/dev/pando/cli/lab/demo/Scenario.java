@@ -39,7 +39,7 @@ enum Scenario {
     }
 
     /** Whether the scenario supports this value of {@code --members}. */
-    boolean canHave(int count) {
+    boolean supportsMembers(int count) {
         return count >= minMembers && count <= maxMembers;
     }
 

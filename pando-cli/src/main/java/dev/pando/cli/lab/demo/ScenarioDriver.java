@@ -92,8 +92,8 @@ final class ScenarioDriver {
 
     /** Waits until an append submitted after the last kill is acknowledged. */
     void awaitService() throws InterruptedException {
-        long answeredNs = senders.acknowledgements().awaitFirstSinceMark(limit);
-        Duration took = Duration.ofNanos(answeredNs - killedNs);
+        long acknowledgedNs = senders.acknowledgements().awaitFirstSinceMark(limit);
+        Duration took = Duration.ofNanos(acknowledgedNs - killedNs);
         stats.failedOver(took);
         progressLog.print("appends resumed %,d ms after the kill", took.toMillis());
     }
@@ -123,12 +123,12 @@ final class ScenarioDriver {
         Set<String> expected = cluster.members().stream().map(MemberProcess::id).collect(Collectors.toSet());
         long committed = Await.value(() -> "a leader reports the membership", limit, cluster::status)
                 .commitIndex();
-        Seen seen = new Seen();
+        ReportedMembers reported = new ReportedMembers();
         Await.until(
                 () -> "the members are exactly %s, all voters with the first %,d entries; the leader reports %s"
-                        .formatted(cluster.members(), committed, seen),
+                        .formatted(cluster.members(), committed, reported),
                 limit,
-                () -> seen.update(cluster.status()) && seen.areVoters(expected, committed));
+                () -> reported.update(cluster.status()) && reported.areVoters(expected, committed));
     }
 
     /** Compares the members' logs up to the current commit index. */
@@ -162,7 +162,7 @@ final class ScenarioDriver {
     }
 
     /** The membership that the leader last reported. */
-    private static final class Seen {
+    private static final class ReportedMembers {
         private List<MemberStatus> members = List.of();
 
         boolean update(Optional<Status> status) {

@@ -64,7 +64,7 @@ final class ScenarioRun {
         progressLog.print(
                 "%s, %,d rounds, seed %d; one process per member",
                 settings.scenario().label(), settings.rounds(), settings.seed());
-        cluster.grow(membersAtFirst());
+        cluster.grow(initialMembers());
         progressLog.print("appending %,d lines per second through %d concurrent clients", LINES_PER_SECOND, SENDERS);
         RateLimiter rateLimiter = new RateLimiter(LINES_PER_SECOND, System::nanoTime);
         try (Senders senders =
@@ -84,7 +84,7 @@ final class ScenarioRun {
         }
     }
 
-    private int membersAtFirst() {
+    private int initialMembers() {
         return switch (settings.scenario()) {
             case GROW_SHRINK, ONE_TWO_ONE -> 1;
             default -> settings.members();

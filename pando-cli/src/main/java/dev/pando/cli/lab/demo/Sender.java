@@ -19,7 +19,7 @@ final class Sender implements Runnable {
     private final LongSupplier clockNs;
     private volatile long firstIndex;
     /** Submission time of the most recently acknowledged line. Valid once {@link #firstIndex} is set. */
-    private volatile long answeredNs;
+    private volatile long lastAcknowledgedSubmitNs;
 
     Sender(
             SenderLines lines,
@@ -41,7 +41,7 @@ final class Sender implements Runnable {
 
     /** Whether a line submitted at or after this time has been acknowledged. */
     boolean wasAcknowledgedSince(long timeNs) {
-        return firstIndex != 0 && answeredNs - timeNs >= 0;
+        return firstIndex != 0 && lastAcknowledgedSubmitNs - timeNs >= 0;
     }
 
     @Override
@@ -67,7 +67,7 @@ final class Sender implements Runnable {
                 acknowledgements.failed(failure);
                 return;
             }
-            answeredNs = submittedNs;
+            lastAcknowledgedSubmitNs = submittedNs;
             if (first) {
                 firstIndex = appended.index();
             }

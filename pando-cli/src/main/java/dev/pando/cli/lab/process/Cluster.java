@@ -39,7 +39,7 @@ public final class Cluster implements AutoCloseable {
     private final List<MemberProcess> members = new CopyOnWriteArrayList<>();
 
     private int launched;
-    private volatile boolean ending;
+    private volatile boolean isShuttingDown;
 
     /**
      * @param folder the parent of the members' directories
@@ -232,7 +232,7 @@ public final class Cluster implements AutoCloseable {
     /** Shuts all members down gracefully, and kills those that do not exit in time. */
     @Override
     public void close() {
-        ending = true;
+        isShuttingDown = true;
         members.forEach(MemberProcess::close);
         try {
             for (MemberProcess member : members) {
@@ -246,7 +246,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Kills all members with SIGKILL and waits until they are gone. Used when this process is exiting. */
     public void killNow() {
-        ending = true;
+        isShuttingDown = true;
         members.forEach(MemberProcess::killNow);
         members.forEach(MemberProcess::awaitGone);
     }
@@ -276,7 +276,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     private MemberProcess newMember(MemberPlacement placement) throws IOException {
-        checkNotEnding();
+        checkNotShuttingDown();
         Path home = folder.resolve("member-" + launched);
         MemberProcess member = new MemberProcess(launched, home, placements.data(launched, home), placement);
         members.add(member);
@@ -285,17 +285,17 @@ public final class Cluster implements AutoCloseable {
 
     private void launch(MemberProcess member, String command, List<String> options)
             throws IOException, InterruptedException {
-        checkNotEnding();
+        checkNotShuttingDown();
         List<String> all = new ArrayList<>(options);
         all.addAll(tuning);
         member.launch(command, all);
-        if (ending) {
+        if (isShuttingDown) {
             member.killNow();
         }
     }
 
-    private void checkNotEnding() {
-        if (ending) {
+    private void checkNotShuttingDown() {
+        if (isShuttingDown) {
             throw new CommandException("the cluster is shutting down");
         }
     }
@@ -305,8 +305,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** The {@code --via} option for a member that is already in the list: all other members. */
-    private List<String> via(MemberProcess asking) {
-        return viaAll(members.stream().filter(member -> member != asking));
+    private List<String> via(MemberProcess joiner) {
+        return viaAll(members.stream().filter(member -> member != joiner));
     }
 
     private static List<String> viaAll(Stream<MemberProcess> members) {

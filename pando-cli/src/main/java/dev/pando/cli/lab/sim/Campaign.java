@@ -52,7 +52,7 @@ final class Campaign {
     Totals run() throws InterruptedException {
         try (Progress progress = progress();
                 Seeds seeds =
-                        new Seeds(settings.range(), settings.threads(), this::mayBegin, seed -> run(options, seed))) {
+                        new Seeds(settings.range(), settings.threads(), this::mayStart, seed -> run(options, seed))) {
             for (SimulationResult result = seeds.next(); result != null; result = seeds.next()) {
                 totals.add(result);
                 show(progress);
@@ -93,7 +93,7 @@ final class Campaign {
         return simulator.run(within, seed, Trace.NONE);
     }
 
-    private boolean mayBegin() {
+    private boolean mayStart() {
         Duration time = settings.range().time();
         return time == null || took().compareTo(time) < 0;
     }

@@ -72,9 +72,9 @@ public final class ExploreCommand implements Callable<Integer> {
         List<NamedBounds> chosen = chosen();
         TextTable table = new TextTable(List.of("bound", "states", "depth", "exhaustive", "seconds", "states/s"));
         for (NamedBounds named : chosen) {
-            long begun = System.nanoTime();
+            long startNs = System.nanoTime();
             ExplorationResult result = explore(named);
-            Duration took = Duration.ofNanos(System.nanoTime() - begun);
+            Duration took = Duration.ofNanos(System.nanoTime() - startNs);
             if (json) {
                 environment.out().println(Json.line(object(named, result, took)));
             } else {

@@ -10,11 +10,11 @@ record MemberRange(int min, int max) {
 
     /** Parses values such as {@code 3} and {@code 1-5}. */
     static final class Converter implements ITypeConverter<MemberRange> {
-        private static final Pattern FORM = Pattern.compile("([1-9])(?:-([1-9]))?");
+        private static final Pattern PATTERN = Pattern.compile("([1-9])(?:-([1-9]))?");
 
         @Override
         public MemberRange convert(String text) {
-            Matcher matcher = FORM.matcher(text);
+            Matcher matcher = PATTERN.matcher(text);
             if (!matcher.matches()) {
                 throw new TypeConversionException(
                         "'" + text + "' is not a member count or range from 1 to 9, such as 3 or 1-5");

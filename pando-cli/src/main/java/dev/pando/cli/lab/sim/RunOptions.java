@@ -150,12 +150,12 @@ final class RunOptions {
         }
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
         if (!names.equals(List.of(Replay.NONE))) {
-            names.forEach(name -> kinds.addAll(kindsCalled(option, name)));
+            names.forEach(name -> kinds.addAll(kindsNamed(option, name)));
         }
         return kinds;
     }
 
-    private Set<FaultKind> kindsCalled(String option, String name) {
+    private Set<FaultKind> kindsNamed(String option, String name) {
         return name.equals(MEMBERSHIP)
                 ? FaultKind.MEMBERSHIP
                 : Set.of(FaultNames.kind(name).orElseThrow(() -> unknown(option, name)));

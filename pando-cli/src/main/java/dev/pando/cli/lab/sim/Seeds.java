@@ -17,23 +17,23 @@ final class Seeds implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final SeedRange range;
-    private final BooleanSupplier mayBegin;
+    private final BooleanSupplier mayStart;
     private final LongFunction<SimulationResult> run;
-    private final Map<Long, SimulationResult> ended = new HashMap<>();
+    private final Map<Long, SimulationResult> results = new HashMap<>();
     /** The number of seeds started, which is also the position of the next one. */
-    private long begun;
+    private long started;
     /** The number of results returned, which is also the position of the next one. */
-    private long given;
+    private long returned;
     /** True once no more seeds will be started. */
-    private boolean over;
+    private boolean isStopped;
 
     /**
-     * @param mayBegin checked before each seed except the first; once it returns false, no more are started
+     * @param mayStart checked before each seed except the first; once it returns false, no more are started
      * @param run runs a seed, on any thread; must not throw
      */
-    Seeds(SeedRange range, int threads, BooleanSupplier mayBegin, LongFunction<SimulationResult> run) {
+    Seeds(SeedRange range, int threads, BooleanSupplier mayStart, LongFunction<SimulationResult> run) {
         this.range = range;
-        this.mayBegin = mayBegin;
+        this.mayStart = mayStart;
         this.run = run;
         for (int i = 0; i < Math.min(threads, range.count()); i++) {
             Thread thread = new Thread(this::work, "seeds-" + i);
@@ -43,16 +43,17 @@ final class Seeds implements AutoCloseable {
     }
 
     /** Waits for the next seed's result; returns null if there are no more. Call from one thread only. */
-    @Nullable SimulationResult next() throws InterruptedException {
+    @Nullable
+    SimulationResult next() throws InterruptedException {
         lock.lock();
         try {
-            while (!ended.containsKey(given)) {
-                if (over && given == begun) {
+            while (!results.containsKey(returned)) {
+                if (isStopped && returned == started) {
                     return null;
                 }
                 changed.await();
             }
-            return ended.remove(given++);
+            return results.remove(returned++);
         } finally {
             lock.unlock();
         }
@@ -63,7 +64,7 @@ final class Seeds implements AutoCloseable {
     public void close() {
         lock.lock();
         try {
-            over = true;
+            isStopped = true;
         } finally {
             lock.unlock();
         }
@@ -74,7 +75,7 @@ final class Seeds implements AutoCloseable {
             SimulationResult result = run.apply(range.first() + index);
             lock.lock();
             try {
-                ended.put(index, result);
+                results.put(index, result);
                 changed.signalAll();
             } finally {
                 lock.unlock();
@@ -86,12 +87,12 @@ final class Seeds implements AutoCloseable {
     private long begin() {
         lock.lock();
         try {
-            over = over || begun == range.count() || (begun > 0 && !mayBegin.getAsBoolean());
-            if (over) {
+            isStopped = isStopped || started == range.count() || (started > 0 && !mayStart.getAsBoolean());
+            if (isStopped) {
                 changed.signalAll();
                 return -1;
             }
-            return begun++;
+            return started++;
         } finally {
             lock.unlock();
         }

@@ -17,7 +17,7 @@ final class SnapshotTriggerTest {
     @Test
     void oneIsTakenForEachTimeThatItIsAskedFor() {
         assertThat(trigger.isDue(snapshotOf(0))).isFalse();
-        CompletableFuture<SnapshotTrigger.Taken> taken = trigger.take();
+        CompletableFuture<SnapshotTrigger.Measurement> taken = trigger.take();
         assertThat(trigger.isDue(snapshotOf(0))).isTrue();
         assertThat(taken).isNotDone();
         assertThat(trigger.isDue(snapshotOf(70))).isFalse();

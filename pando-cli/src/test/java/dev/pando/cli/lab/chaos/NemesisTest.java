@@ -79,7 +79,7 @@ final class NemesisTest {
             @Override
             public Injection inject() throws InterruptedException {
                 action.run();
-                return Injection.past("did something");
+                return Injection.completed("did something");
             }
         };
         return new Nemesis(

@@ -21,16 +21,16 @@ final class Flow {
     /** The total size of all chunks, counting partly written chunks in full. */
     private int bytes;
 
-    private End end = End.NOT_YET;
+    private End end = End.OPEN;
     /** When the latest data or the end of stream is due. Never decreases, which preserves order. */
     private long lastDueNs = System.nanoTime();
 
     private boolean isTargetFull;
-    private boolean isOver;
+    private boolean isFinished;
 
     /** How the source's stream ended. */
     private enum End {
-        NOT_YET,
+        OPEN,
         CLOSED,
         BROKEN
     }
@@ -43,8 +43,8 @@ final class Flow {
     }
 
     /** Whether the buffer has space and the source may send more. */
-    boolean wantsMore() {
-        return !isOver && end == End.NOT_YET && bytes < MAX_BYTES;
+    boolean canRead() {
+        return !isFinished && end == End.OPEN && bytes < MAX_BYTES;
     }
 
     /**
@@ -72,7 +72,7 @@ final class Flow {
 
     /** Whether the source's stream has ended. */
     boolean hasEnded() {
-        return end != End.NOT_YET;
+        return end != End.OPEN;
     }
 
     /** Returns all data read so far. Valid only before the first write. */
@@ -85,8 +85,8 @@ final class Flow {
     }
 
     /** Marks the source as broken, because the opposite flow failed to write to it. */
-    void sourceIsGone() {
-        end = end == End.NOT_YET ? End.BROKEN : end;
+    void markSourceBroken() {
+        end = end == End.OPEN ? End.BROKEN : end;
     }
 
     /** Time until there is something to write: 0 or less for now, {@link Long#MAX_VALUE} if nothing is pending. */
@@ -95,7 +95,7 @@ final class Flow {
         if (next != null) {
             return next.dueNs() - nowNs;
         }
-        return end == End.NOT_YET || isOver ? Long.MAX_VALUE : lastDueNs - nowNs;
+        return end == End.OPEN || isFinished ? Long.MAX_VALUE : lastDueNs - nowNs;
     }
 
     /**
@@ -111,7 +111,7 @@ final class Flow {
             return true;
         } catch (IOException e) {
             chunks.clear();
-            isOver = true;
+            isFinished = true;
             return false;
         }
     }
@@ -119,7 +119,7 @@ final class Flow {
     private void writeNext() throws IOException {
         Chunk next = chunks.peek();
         if (next == null) {
-            isOver = true;
+            isFinished = true;
             if (end == End.CLOSED) {
                 target.shutdownOutput();
             }
@@ -138,17 +138,17 @@ final class Flow {
         return isTargetFull;
     }
 
-    void targetTakesMore() {
+    void onTargetWritable() {
         isTargetFull = false;
     }
 
     /** Whether all data and the end of stream have been forwarded, or the target is gone. */
-    boolean isOver() {
-        return isOver;
+    boolean isFinished() {
+        return isFinished;
     }
 
     /** Whether the flow ended because its source broke, which the target must see as a reset. */
-    boolean isBrokenOff() {
-        return isOver && end == End.BROKEN;
+    boolean isAborted() {
+        return isFinished && end == End.BROKEN;
     }
 }

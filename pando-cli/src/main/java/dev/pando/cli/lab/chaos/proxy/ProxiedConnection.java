@@ -75,12 +75,12 @@ final class ProxiedConnection {
             reset();
             return;
         }
-        boolean isCallers = key == callerKey;
+        boolean isCallerKey = key == callerKey;
         if (key.isWritable()) {
-            (isCallers ? fromMember : toMember).targetTakesMore();
+            (isCallerKey ? fromMember : toMember).onTargetWritable();
         }
         if (key.isReadable()) {
-            (isCallers ? toMember : fromMember).read(scratch, System.nanoTime() + faults.nextDelayNs());
+            (isCallerKey ? toMember : fromMember).read(scratch, System.nanoTime() + faults.nextDelayNs());
         }
         if (!isCallerKnown) {
             recognize();
@@ -112,32 +112,33 @@ final class ProxiedConnection {
         if (!isOpen()) {
             return Long.MAX_VALUE;
         }
-        boolean goesToMember = isMemberReached && isCallerKnown && !faults.isHeld(caller, Direction.TO_MEMBER);
-        boolean goesFromMember = !faults.isHeld(caller, Direction.FROM_MEMBER);
-        if (goesToMember && !toMember.write(nowNs)) {
-            fromMember.sourceIsGone();
+        boolean forwardsToMember = isMemberReached && isCallerKnown && !faults.isHeld(caller, Direction.TO_MEMBER);
+        boolean forwardsFromMember = !faults.isHeld(caller, Direction.FROM_MEMBER);
+        if (forwardsToMember && !toMember.write(nowNs)) {
+            fromMember.markSourceBroken();
         }
-        if (goesFromMember && !fromMember.write(nowNs)) {
-            toMember.sourceIsGone();
+        if (forwardsFromMember && !fromMember.write(nowNs)) {
+            toMember.markSourceBroken();
         }
-        if (toMember.isBrokenOff() || fromMember.isBrokenOff()) {
+        if (toMember.isAborted() || fromMember.isAborted()) {
             reset();
             return Long.MAX_VALUE;
         }
-        if (toMember.isOver() && fromMember.isOver()) {
+        if (toMember.isFinished() && fromMember.isFinished()) {
             close();
             return Long.MAX_VALUE;
         }
-        callerKey.interestOps(interest(toMember, fromMember, goesFromMember));
-        memberKey.interestOps(isMemberReached ? interest(fromMember, toMember, goesToMember) : SelectionKey.OP_CONNECT);
+        callerKey.interestOps(interest(toMember, fromMember, forwardsFromMember));
+        memberKey.interestOps(
+                isMemberReached ? interest(fromMember, toMember, forwardsToMember) : SelectionKey.OP_CONNECT);
         return Math.min(
-                goesToMember ? dueInNs(toMember, nowNs) : Long.MAX_VALUE,
-                goesFromMember ? dueInNs(fromMember, nowNs) : Long.MAX_VALUE);
+                forwardsToMember ? dueInNs(toMember, nowNs) : Long.MAX_VALUE,
+                forwardsFromMember ? dueInNs(fromMember, nowNs) : Long.MAX_VALUE);
     }
 
-    private static int interest(Flow read, Flow written, boolean goesOn) {
-        return (read.wantsMore() ? SelectionKey.OP_READ : 0)
-                | (goesOn && written.isTargetFull() ? SelectionKey.OP_WRITE : 0);
+    private static int interest(Flow read, Flow written, boolean isForwarding) {
+        return (read.canRead() ? SelectionKey.OP_READ : 0)
+                | (isForwarding && written.isTargetFull() ? SelectionKey.OP_WRITE : 0);
     }
 
     /** A full target needs no timer, because the selector reports when it becomes writable. */
