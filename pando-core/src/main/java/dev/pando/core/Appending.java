@@ -21,27 +21,26 @@ final class Appending {
         long requestId = event.requestId();
         LeaderState leader = state.leading();
         if (leader == null) {
-            state.outbox.refuse(state, requestId, Reason.NOT_LEADER, "This member is not the leader.");
+            state.reject(requestId, Reason.NOT_LEADER, "This member is not the leader.");
             return;
         }
         Proposal proposal = event.proposal();
-        if (!isForCallers(proposal)) {
+        if (!isProposable(proposal)) {
             String detail = "An entry of kind " + proposal.kind() + " can't be proposed.";
-            state.outbox.refuse(state, requestId, Reason.IMPOSSIBLE, detail);
+            state.reject(requestId, Reason.IMPOSSIBLE, detail);
             return;
         }
         if (proposal.size() == 0) {
-            state.outbox.refuse(state, requestId, Reason.IMPOSSIBLE, "There is nothing to append.");
+            state.reject(requestId, Reason.IMPOSSIBLE, "There is nothing to append.");
             return;
         }
         if (leader.transferTarget != null) {
-            state.outbox.refuse(state, requestId, Reason.TRANSFERRING, "A leadership transfer is in progress.");
+            state.reject(requestId, Reason.TRANSFERRING, "A leadership transfer is in progress.");
             return;
         }
         long uncommittedBytes = state.log.uncommittedBytes();
         if (uncommittedBytes > 0 && uncommittedBytes >= state.options.maxUncommittedBytes()) {
-            state.outbox.refuse(
-                    state,
+            state.reject(
                     requestId,
                     Reason.BUSY,
                     uncommittedBytes + " bytes of appended entries are not committed yet. Retry later.");
@@ -49,11 +48,11 @@ final class Appending {
         }
         long firstIndex = state.log.lastIndex() + 1;
         append(leader, proposal);
-        state.outbox.answer(new Outcome.Proposed(requestId, firstIndex, leader.term));
+        state.outbox.report(new Outcome.Proposed(requestId, firstIndex, leader.term));
     }
 
     /** Returns whether callers may propose this kind of entry. Only the core appends configurations. */
-    private static boolean isForCallers(Proposal proposal) {
+    private static boolean isProposable(Proposal proposal) {
         return switch (proposal.kind()) {
             case NOOP, DATA, SESSION -> true;
             case CONFIG -> false;
@@ -74,11 +73,11 @@ final class Appending {
     /** Appends a configuration. It takes effect on the leader as soon as it is appended (§4.1). */
     long append(LeaderState leader, Configuration configuration) {
         long index = append(leader, Proposal.configuration(configuration.encode()));
-        followConfiguration(leader, state.configurationAt());
+        updateFollowers(leader, state.configurationAt());
         return index;
     }
 
-    private void followConfiguration(LeaderState leader, ConfigurationAt current) {
+    private void updateFollowers(LeaderState leader, ConfigurationAt current) {
         for (Server server : current.configuration().servers()) {
             MemberId id = server.id();
             Progress known = leader.followers.get(id);

@@ -53,8 +53,8 @@ final class Ballot extends ByValue {
 
     /** Casts the vote of the current term. Voting for a second candidate violates an invariant. */
     void voteFor(MemberId candidate) {
-        MemberId given = current.vote();
-        if (given != null && !given.equals(candidate)) {
+        MemberId votedFor = current.vote();
+        if (votedFor != null && !votedFor.equals(candidate)) {
             throw new InvariantViolation("Attempted a second vote, for " + candidate + ", in " + current + ".");
         }
         current = new HardState(current.term(), candidate);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of a candidate or pre-candidate during one election. */
 final class CandidateState extends RoleState {
     /** Whether this is a pre-vote, which only checks that an election could be won (§9.6). */
-    final boolean isPre;
+    final boolean isPreVote;
 
     /** The responses so far. The member's own vote is added only once it is durable. */
     final SortedMap<MemberId, Boolean> votes = new TreeMap<>();
@@ -20,20 +20,20 @@ final class CandidateState extends RoleState {
     /** A pending bootstrap: the request to answer and the cluster's first configuration. */
     record Bootstrap(long requestId, Configuration initial) {}
 
-    CandidateState(boolean isPre, @Nullable Bootstrap bootstrap) {
-        this.isPre = isPre;
+    CandidateState(boolean isPreVote, @Nullable Bootstrap bootstrap) {
+        this.isPreVote = isPreVote;
         this.bootstrap = bootstrap;
     }
 
     @Override
     CandidateState copy() {
-        CandidateState copy = new CandidateState(isPre, bootstrap);
+        CandidateState copy = new CandidateState(isPreVote, bootstrap);
         copy.votes.putAll(votes);
         return copy;
     }
 
     @Override
     @Nullable Object[] values() {
-        return new @Nullable Object[] {isPre, votes, bootstrap};
+        return new @Nullable Object[] {isPreVote, votes, bootstrap};
     }
 }

@@ -11,24 +11,24 @@ final class CatchUp extends ByValue {
     private int roundTicks;
 
     /** Whether the last complete round was fast enough and the current one has not yet taken too long. */
-    private boolean isQuick;
+    private boolean isCaughtUp;
 
     CatchUp copy() {
         CatchUp copy = new CatchUp();
         copy.targetIndex = targetIndex;
         copy.roundTicks = roundTicks;
-        copy.isQuick = isQuick;
+        copy.isCaughtUp = isCaughtUp;
         return copy;
     }
 
-    boolean isQuick() {
-        return isQuick;
+    boolean isCaughtUp() {
+        return isCaughtUp;
     }
 
     void tick(int electionTicks) {
         roundTicks = Math.min(roundTicks + 1, electionTicks + 1);
         if (roundTicks > electionTicks) {
-            isQuick = false;
+            isCaughtUp = false;
         }
     }
 
@@ -37,14 +37,14 @@ final class CatchUp extends ByValue {
         if (targetIndex != 0 && matchIndex < targetIndex) {
             return;
         }
-        isQuick = targetIndex != 0 && roundTicks <= electionTicks;
-        isQuick |= matchIndex == lastIndex;
+        isCaughtUp = targetIndex != 0 && roundTicks <= electionTicks;
+        isCaughtUp |= matchIndex == lastIndex;
         targetIndex = lastIndex;
         roundTicks = 0;
     }
 
     @Override
     Object[] values() {
-        return new Object[] {targetIndex, roundTicks, isQuick};
+        return new Object[] {targetIndex, roundTicks, isCaughtUp};
     }
 }

@@ -15,7 +15,7 @@ final class ElectionTimer extends ByValue {
     private int timeoutTicks;
 
     /** Ticks since the last contact from a leader, capped at {@code electionTicks}. */
-    private int silentTicks;
+    private int ticksSinceContact;
 
     /**
      * Starts as if a leader had just been heard from, so the member grants no votes at first: it may have been in
@@ -23,14 +23,14 @@ final class ElectionTimer extends ByValue {
      */
     ElectionTimer(int electionTicks, SeededRandom random) {
         this.electionTicks = electionTicks;
-        hearFromLeader(random);
+        recordLeaderContact(random);
     }
 
     private ElectionTimer(ElectionTimer other) {
         electionTicks = other.electionTicks;
         elapsedTicks = other.elapsedTicks;
         timeoutTicks = other.timeoutTicks;
-        silentTicks = other.silentTicks;
+        ticksSinceContact = other.ticksSinceContact;
     }
 
     ElectionTimer copy() {
@@ -44,30 +44,30 @@ final class ElectionTimer extends ByValue {
 
     void tick() {
         elapsedTicks++;
-        silentTicks = Math.min(silentTicks + 1, electionTicks);
+        ticksSinceContact = Math.min(ticksSinceContact + 1, electionTicks);
     }
 
     boolean isExpired() {
         return elapsedTicks >= timeoutTicks;
     }
 
-    void hearFromLeader(SeededRandom random) {
-        silentTicks = 0;
+    void recordLeaderContact(SeededRandom random) {
+        ticksSinceContact = 0;
         start(random);
     }
 
     /** Ends leader stickiness: there is no longer a leader to protect from elections. */
     void forgetLeader() {
-        silentTicks = electionTicks;
+        ticksSinceContact = electionTicks;
     }
 
     /** Whether a leader was heard from within the minimum election timeout. */
-    boolean hasHeardFromLeader() {
-        return silentTicks < electionTicks;
+    boolean hasRecentLeaderContact() {
+        return ticksSinceContact < electionTicks;
     }
 
     @Override
     Object[] values() {
-        return new Object[] {electionTicks, elapsedTicks, timeoutTicks, silentTicks};
+        return new Object[] {electionTicks, elapsedTicks, timeoutTicks, ticksSinceContact};
     }
 }

@@ -38,7 +38,7 @@ final class Elections {
         }
         boolean campaigns = mayCampaign();
         if (!campaigns || state.role instanceof CandidateState) {
-            inquire(campaigns);
+            sendInquiries(campaigns);
         }
         if (!campaigns) {
             state.timer.start(state.random);
@@ -95,7 +95,7 @@ final class Elections {
      *
      * @param campaigns whether voters are sent a vote request instead, in response to which they report a removal
      */
-    private void inquire(boolean campaigns) {
+    private void sendInquiries(boolean campaigns) {
         if (state.isToldOfRemoval || state.log.wasRemoved(state.self)) {
             return;
         }
@@ -103,7 +103,7 @@ final class Elections {
         for (Server server : configuration.servers()) {
             boolean isAskedForVote = campaigns && configuration.isVoter(server.id());
             if (!isAskedForVote && !server.id().equals(state.self)) {
-                state.outbox.send(state.ballot, new Message.Inquiry(state.self, server.id(), state.term()));
+                state.send(new Message.Inquiry(state.self, server.id(), state.term()));
             }
         }
     }
@@ -116,24 +116,24 @@ final class Elections {
         }
     }
 
-    private void requestVotes(long term, boolean isPre, boolean isTransfer) {
+    private void requestVotes(long term, boolean isPreVote, boolean isTransfer) {
         for (Server server : state.configuration().servers()) {
             MemberId voter = server.id();
             if (voter.equals(state.self) || !state.configuration().isVoter(voter)) {
                 continue;
             }
             Message request = new VoteRequest(
-                    state.self, voter, term, state.log.lastIndex(), state.log.lastTerm(), isPre, isTransfer);
-            if (isPre) {
-                state.outbox.sendAtOnce(request);
+                    state.self, voter, term, state.log.lastIndex(), state.log.lastTerm(), isPreVote, isTransfer);
+            if (isPreVote) {
+                state.outbox.sendImmediately(request);
             } else {
-                state.outbox.send(state.ballot, request);
+                state.send(request);
             }
         }
     }
 
     void onVoteRequest(VoteRequest request) {
-        boolean isSticky = state.role instanceof LeaderState || state.timer.hasHeardFromLeader();
+        boolean isSticky = state.role instanceof LeaderState || state.timer.hasRecentLeaderContact();
         if (isSticky && !request.transfer()) {
             respond(request, false); // §4.2.3: the term is not adopted either
         } else if (request.pre()) {
@@ -147,9 +147,9 @@ final class Elections {
     }
 
     private void vote(VoteRequest request) {
-        MemberId given = state.ballot.vote();
-        boolean isFree = given == null || given.equals(request.from());
-        boolean isGranted = request.term() == state.term() && isFree && mayLead(request);
+        MemberId votedFor = state.ballot.vote();
+        boolean canVote = votedFor == null || votedFor.equals(request.from());
+        boolean isGranted = request.term() == state.term() && canVote && mayLead(request);
         if (isGranted) {
             state.ballot.voteFor(request.from());
             state.timer.start(state.random);
@@ -170,9 +170,9 @@ final class Elections {
         long term = request.pre() && isGranted ? request.term() : state.term();
         Message response = new VoteResponse(state.self, request.from(), term, isGranted, request.pre());
         if (request.pre()) {
-            state.outbox.sendAtOnce(response);
+            state.outbox.sendImmediately(response);
         } else {
-            state.outbox.send(state.ballot, response);
+            state.send(response);
         }
     }
 
@@ -182,7 +182,7 @@ final class Elections {
             roles.adoptTerm(response.term());
             return;
         }
-        if (!(state.role instanceof CandidateState candidate) || candidate.isPre != response.pre()) {
+        if (!(state.role instanceof CandidateState candidate) || candidate.isPreVote != response.pre()) {
             return;
         }
         // A rejected pre-vote counts even if it comes from a member with an older term.
@@ -198,7 +198,7 @@ final class Elections {
     /** Counts this member's own vote once term and vote are durable. */
     void onPersisted() {
         if (state.role instanceof CandidateState candidate
-                && !candidate.isPre
+                && !candidate.isPreVote
                 && state.ballot.isDurable()
                 && candidate.votes.putIfAbsent(state.self, true) == null) {
             state.timer.start(state.random);
@@ -210,7 +210,7 @@ final class Elections {
         Configuration configuration =
                 candidate.bootstrap != null ? candidate.bootstrap.initial() : state.configuration();
         if (Quorum.isQuorum(configuration, id -> candidate.votes.getOrDefault(id, false))) {
-            if (candidate.isPre) {
+            if (candidate.isPreVote) {
                 campaign(false);
             } else {
                 lead(candidate);
@@ -224,7 +224,7 @@ final class Elections {
         LeaderState leader = roles.becomeLeader();
         if (candidate.bootstrap != null) {
             long index = appending.append(leader, candidate.bootstrap.initial());
-            state.outbox.answer(new Outcome.Reconfiguring(candidate.bootstrap.requestId(), index, leader.term, false));
+            state.outbox.report(new Outcome.Reconfiguring(candidate.bootstrap.requestId(), index, leader.term, false));
         }
         appending.append(leader, Proposal.noop()); // §3.6.2: so that entries of earlier terms commit
     }

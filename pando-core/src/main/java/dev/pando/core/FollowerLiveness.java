@@ -33,7 +33,7 @@ final class FollowerLiveness {
     }
 
     /** Returns why one of the voters that {@code next} adds cannot be promoted yet, or null if all of them can. */
-    @Nullable Obstacle newVoters(LeaderState leader, Configuration next) {
+    @Nullable Obstacle checkNewVoters(LeaderState leader, Configuration next) {
         for (Server voter : next.voters()) {
             Progress progress = leader.followers.get(voter.id());
             boolean isMissing = progress == null || !mayBeVoter(progress);
@@ -41,7 +41,7 @@ final class FollowerLiveness {
                 return progress != null && progress.isUnresponsive(state.options)
                         ? new Obstacle(
                                 Reason.WOULD_LOSE_QUORUM,
-                                "A member must be reachable to become a voter, but " + named(List.of(voter))
+                                "A member must be reachable to become a voter, but " + describe(List.of(voter))
                                         + " is not responding. Start it or remove it.")
                         : new Obstacle(Reason.NOT_READY, "Member " + voter.id().brief() + " has not caught up yet.");
             }
@@ -53,34 +53,36 @@ final class FollowerLiveness {
      * If {@code next} changes the voters, checks that the responsive members form a quorum of it (of both halves if it
      * is joint, §4.3). A newly elected leader may not know yet. Returns null if the check passes.
      */
-    @Nullable Obstacle quorum(LeaderState leader, Configuration next) {
-        Predicate<MemberId> isHeard = id -> is(leader, id, this::isResponsive);
-        if (next.voters().equals(state.configuration().voters()) || Quorum.isQuorum(next, isHeard)) {
+    @Nullable Obstacle checkResponsiveQuorum(LeaderState leader, Configuration next) {
+        Predicate<MemberId> hasResponded = id -> passes(leader, id, this::isResponsive);
+        if (next.voters().equals(state.configuration().voters()) || Quorum.isQuorum(next, hasResponded)) {
             return null;
         }
-        List<Server> unheard = Stream.concat(next.voters().stream(), next.outgoing().stream())
-                .filter(server -> !isHeard.test(server.id()))
+        List<Server> unresponsive = Stream.concat(next.voters().stream(), next.outgoing().stream())
+                .filter(server -> !hasResponded.test(server.id()))
                 .distinct()
                 .sorted()
                 .toList();
-        if (Quorum.isQuorum(next, id -> is(leader, id, progress -> !progress.isUnresponsive(state.options)))) {
+        if (Quorum.isQuorum(next, id -> passes(leader, id, progress -> !progress.isUnresponsive(state.options)))) {
             return new Obstacle(
-                    Reason.NOT_READY, "The leader has not yet received a response from " + named(unheard) + ".");
+                    Reason.NOT_READY,
+                    "The leader has not yet received a response from " + describe(unresponsive) + ".");
         }
         return new Obstacle(
                 Reason.WOULD_LOSE_QUORUM,
-                "The change would leave too few responsive voters for a quorum. Not responding: " + named(unheard)
+                "The change would leave too few responsive voters for a quorum. Not responding: "
+                        + describe(unresponsive)
                         + ". Start enough of them, first remove those that are permanently lost, or force "
                         + "the change.");
     }
 
     /** Tests a member's progress. The leader itself always passes. */
-    private boolean is(LeaderState leader, MemberId member, Predicate<Progress> what) {
+    private boolean passes(LeaderState leader, MemberId member, Predicate<Progress> condition) {
         Progress progress = leader.followers.get(member);
-        return member.equals(state.self) || (progress != null && what.test(progress));
+        return member.equals(state.self) || (progress != null && condition.test(progress));
     }
 
-    private static String named(List<Server> servers) {
+    private static String describe(List<Server> servers) {
         return String.join(
                 ", ",
                 servers.stream()

@@ -38,13 +38,13 @@ final class Following {
             reject(request, follower.round);
             return;
         }
-        int known = known(request);
-        if (isOvertaken(request, known)) {
+        int existing = countExisting(request);
+        if (conflictsWithSnapshot(request, existing)) {
             roles.adoptTerm(state.term() + 1);
             reject(request, 0);
             return;
         }
-        boolean isNew = accept(request, known);
+        boolean isNew = accept(request, existing);
         follower.verifiedIndex = Math.max(follower.verifiedIndex, request.lastIndex());
         state.log.commitTo(Math.max(state.log.commitIndex(), Math.min(request.commitIndex(), request.lastIndex())));
         // New entries are acknowledged once they are durable. Reads wait only for the round.
@@ -60,38 +60,30 @@ final class Following {
         RaftLog log = state.log;
         long agreeing = log.lastIndexWithin(Math.min(previousIndex, log.lastIndex()), previousTerm);
         long hintIndex = Math.max(agreeing, log.baseIndex());
-        state.outbox.send(
-                state.ballot,
-                new AppendResponse(
-                        state.self,
-                        sender,
-                        state.term(),
-                        false,
-                        previousIndex,
-                        hintIndex,
-                        state.log.termAt(hintIndex),
-                        round));
+        state.send(new AppendResponse(
+                state.self, sender, state.term(), false, previousIndex, hintIndex, state.log.termAt(hintIndex), round));
     }
 
     /** Returns how many of the request's entries the log already has. */
-    private int known(AppendRequest request) {
+    private int countExisting(AppendRequest request) {
         check(request);
-        int known = 0;
+        int existing = 0;
         for (LogEntry entry : request.entries()) {
             if (!state.log.matches(entry.index(), entry.term())) {
                 break;
             }
-            known++;
+            existing++;
         }
-        return known;
+        return existing;
     }
 
     /**
      * Returns whether the request conflicts with entries that a snapshot has shown to be committed. If so, a later
      * leader committed them and the sender does not yet know that its term is stale.
      */
-    private boolean isOvertaken(AppendRequest request, int known) {
-        return known < request.entries().size() && request.entries().get(known).index() <= state.installedIndex;
+    private boolean conflictsWithSnapshot(AppendRequest request, int existing) {
+        return existing < request.entries().size()
+                && request.entries().get(existing).index() <= state.installedIndex;
     }
 
     /**
@@ -99,17 +91,17 @@ final class Following {
      *
      * @return whether any entry was appended
      */
-    private boolean accept(AppendRequest request, int known) {
+    private boolean accept(AppendRequest request, int existing) {
         List<LogEntry> entries = request.entries();
         RaftLog log = state.log;
-        if (known == entries.size()) {
+        if (existing == entries.size()) {
             return false;
         }
-        long from = entries.get(known).index();
+        long from = entries.get(existing).index();
         if (from <= log.lastIndex()) {
             log.truncate(from, request.term());
         }
-        log.append(entries.subList(known, entries.size()));
+        log.append(entries.subList(existing, entries.size()));
         return true;
     }
 
@@ -167,9 +159,9 @@ final class Following {
             throw new InvariantViolation("The leader of term %d is missing its own committed entry at index %d."
                     .formatted(leader.term, point.index()));
         }
-        boolean isLeaderOvertaken = leader != null
+        boolean isLeaderStale = leader != null
                 || (state.role instanceof FollowerState follower && follower.verifiedIndex >= point.index());
-        if (isLeaderOvertaken) {
+        if (isLeaderStale) {
             roles.adoptTerm(state.term() + 1); // §3.6.3: only a later leader can have committed that entry
         } else if (state.role instanceof CandidateState) {
             roles.becomeFollower(); // its vote requests described the replaced log
@@ -208,8 +200,7 @@ final class Following {
         if (state.role instanceof FollowerState follower && follower.isResponseDue && follower.leader != null) {
             follower.isResponseDue = false;
             long index = acknowledged(follower, state.log.durableIndex());
-            state.outbox.send(
-                    state.ballot,
+            state.send(
                     new AppendResponse(state.self, follower.leader, state.term(), true, index, 0, 0, follower.round));
         }
     }

@@ -3,6 +3,7 @@ package dev.pando.core;
 import dev.pando.core.StoredLog.ConfigurationAt;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.message.Message;
 import org.jspecify.annotations.Nullable;
 
 /** The entire state of a member's Raft core. The protocol classes operate on it and keep no state of their own. */
@@ -101,6 +102,16 @@ final class MemberState extends ByValue {
             return self;
         }
         return role instanceof FollowerState follower ? follower.leader : null;
+    }
+
+    /** Sends a message of the current term, once term and vote are durable. */
+    void send(Message message) {
+        outbox.send(ballot, message);
+    }
+
+    /** Rejects a request, naming the current leader if it is known. */
+    void reject(long requestId, Outcome.Reason reason, String detail) {
+        outbox.report(new Outcome.Refused(requestId, reason, leader(), detail));
     }
 
     @Override

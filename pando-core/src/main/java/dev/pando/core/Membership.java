@@ -48,7 +48,7 @@ final class Membership {
                 ? new Obstacle(Reason.NOT_LEADER, "This member is not the leader.")
                 : attempt.apply(leader);
         if (obstacle != null) {
-            state.outbox.refuse(state, requestId, obstacle.reason(), obstacle.detail());
+            state.reject(requestId, obstacle.reason(), obstacle.detail());
         }
     }
 
@@ -66,7 +66,7 @@ final class Membership {
             String detail = isUnused
                     ? "A cluster must be bootstrapped with this member as its only voter."
                     : "This member already belongs to a cluster.";
-            state.outbox.refuse(state, event.requestId(), Reason.IMPOSSIBLE, detail);
+            state.reject(event.requestId(), Reason.IMPOSSIBLE, detail);
         }
     }
 
@@ -83,7 +83,7 @@ final class Membership {
         Configuration settled = current.configuration().settled();
         Target target = Target.of(settled, wanted.changes(), state.log::wasRemoved);
         if (target.error() == null && target.configuration().equals(settled)) {
-            answer(event.requestId(), current); // also for a retry that is based on the previous configuration
+            reportChange(event.requestId(), current); // also for a retry that is based on the previous configuration
             return null;
         }
         if (wanted.basedOn() != 0 && wanted.basedOn() != current.index()) {
@@ -104,13 +104,10 @@ final class Membership {
         Configuration current = state.configuration();
         Server moved = event.moved();
         if (current.servers().contains(moved)) {
-            answer(event.requestId(), state.configurationAt());
+            reportChange(event.requestId(), state.configurationAt());
             return null;
         }
-        if (leader.transferTarget != null) {
-            return transferInProgress();
-        }
-        Obstacle obstacle = obstacle(leader);
+        Obstacle obstacle = leader.transferTarget != null ? transferInProgress() : obstacle(leader);
         if (obstacle != null) {
             return obstacle;
         }
@@ -119,7 +116,7 @@ final class Membership {
             return new Obstacle(Reason.IMPOSSIBLE, error);
         }
         appending.append(leader, current.withAddress(moved));
-        answer(event.requestId(), state.configurationAt());
+        reportChange(event.requestId(), state.configurationAt());
         return null;
     }
 
@@ -127,13 +124,10 @@ final class Membership {
     private @Nullable Obstacle raiseLevel(LeaderState leader, Event.RaiseLevel event) {
         Configuration current = state.configuration();
         if (event.level() <= current.level()) {
-            answer(event.requestId(), state.configurationAt());
+            reportChange(event.requestId(), state.configurationAt());
             return null;
         }
-        if (leader.transferTarget != null) {
-            return transferInProgress();
-        }
-        Obstacle obstacle = obstacle(leader);
+        Obstacle obstacle = leader.transferTarget != null ? transferInProgress() : obstacle(leader);
         if (obstacle != null) {
             return obstacle;
         }
@@ -146,7 +140,7 @@ final class Membership {
             }
         }
         appending.append(leader, current.atLevel(event.level()));
-        answer(event.requestId(), state.configurationAt());
+        reportChange(event.requestId(), state.configurationAt());
         return null;
     }
 
@@ -156,19 +150,19 @@ final class Membership {
             return new Obstacle(Reason.IMPOSSIBLE, target.error());
         }
         Configuration next = state.configuration().stepTo(target.configuration());
-        Obstacle obstacle = liveness.newVoters(leader, next);
+        Obstacle obstacle = liveness.checkNewVoters(leader, next);
         if (obstacle == null && !event.reconfiguration().isForced()) {
-            obstacle = liveness.quorum(leader, next);
+            obstacle = liveness.checkResponsiveQuorum(leader, next);
         }
         if (obstacle == null) {
             appending.append(leader, next);
-            answer(event.requestId(), state.configurationAt());
+            reportChange(event.requestId(), state.configurationAt());
         }
         return obstacle;
     }
 
-    private void answer(long requestId, ConfigurationAt at) {
-        state.outbox.answer(new Outcome.Reconfiguring(
+    private void reportChange(long requestId, ConfigurationAt at) {
+        state.outbox.report(new Outcome.Reconfiguring(
                 requestId,
                 at.index(),
                 state.log.termAt(Math.max(at.index(), state.log.baseIndex())),
@@ -239,7 +233,7 @@ final class Membership {
                 return;
             }
             Progress progress = leader.followers.get(learner.id());
-            if (progress != null && progress.catchUp.isQuick() && liveness.mayBeVoter(progress)) {
+            if (progress != null && progress.catchUp.isCaughtUp() && liveness.mayBeVoter(progress)) {
                 appending.append(leader, state.configuration().withPromoted(learner.id()));
                 return;
             }
@@ -251,10 +245,10 @@ final class Membership {
      * would otherwise ask forever. Any member sends the notice, because the server may not know the current leader, and
      * its term may be so high that it would reject the leader's entries.
      */
-    void tellOfRemoval(MemberId asking) {
-        if (state.log.wasRemoved(asking)) {
+    void notifyIfRemoved(MemberId sender) {
+        if (state.log.wasRemoved(sender)) {
             long index = state.log.committedConfiguration().index();
-            state.outbox.send(state.ballot, new Message.Removed(state.self, asking, state.term(), index));
+            state.send(new Message.Removed(state.self, sender, state.term(), index));
         }
     }
 

@@ -29,7 +29,7 @@ final class Outbox extends ByValue {
     }
 
     /** Sends a message that promises nothing and so need not wait for the disk: a pre-vote request or response. */
-    void sendAtOnce(Message message) {
+    void sendImmediately(Message message) {
         messages.add(message);
     }
 
@@ -43,12 +43,8 @@ final class Outbox extends ByValue {
         fetches.add(fetch);
     }
 
-    void answer(Outcome outcome) {
+    void report(Outcome outcome) {
         outcomes.add(outcome);
-    }
-
-    void refuse(MemberState state, long requestId, Outcome.Reason reason, String detail) {
-        outcomes.add(new Outcome.Refused(requestId, reason, state.leader(), detail));
     }
 
     boolean isEmpty() {

@@ -142,7 +142,7 @@ final class Progress extends ByValue {
     }
 
     /** Records that the follower was told to fetch a snapshot and was probed at the log's base. */
-    void toldToFetch() {
+    void sentInstallRequest() {
         isAwaiting = true;
         isHeartbeatDue = false;
     }
@@ -152,7 +152,7 @@ final class Progress extends ByValue {
         return silentTicks >= options.electionTicks();
     }
 
-    void heard(long round) {
+    void responded(long round) {
         silentTicks = 0;
         hasAnswered = true;
         acknowledgedRound = Math.max(acknowledgedRound, round);
@@ -177,7 +177,7 @@ final class Progress extends ByValue {
     }
 
     /** Records that requests may have been lost. Only heartbeats are sent until the follower responds. */
-    void lost() {
+    void markUnreachable() {
         if (isPipeline) {
             probeFrom(matchIndex + 1);
         }

@@ -138,13 +138,13 @@ public final class RaftCore {
             appendResponse(response);
         } else if (message instanceof VoteRequest request) {
             elections.onVoteRequest(request);
-            membership.tellOfRemoval(request.from());
+            membership.notifyIfRemoved(request.from());
         } else if (message instanceof VoteResponse response) {
             elections.onVoteResponse(response);
         } else if (message instanceof TimeoutNow timeoutNow) {
             elections.onTimeoutNow(timeoutNow);
         } else if (message instanceof Inquiry inquiry) {
-            membership.tellOfRemoval(inquiry.from());
+            membership.notifyIfRemoved(inquiry.from());
         } else if (message instanceof Removed removed) {
             elections.onRemoved(removed);
         } else if (message instanceof Lacking lacking) {
@@ -171,7 +171,7 @@ public final class RaftCore {
     private void advance(LeaderState leader) {
         commitment.advance(leader);
         if (membership.isRemoved()) {
-            resign(leader);
+            stepDown(leader);
         } else {
             membership.proceed(leader);
         }
@@ -180,9 +180,9 @@ public final class RaftCore {
     /**
      * Steps down once the leader's own removal is committed, after announcing that and picking a successor (§4.2.2).
      */
-    private void resign(LeaderState leader) {
+    private void stepDown(LeaderState leader) {
         replication.sendAll(leader);
-        transfers.sendTimeoutNowToFurthest(leader);
+        transfers.sendTimeoutNowToSuccessor(leader);
         roles.becomeFollower();
     }
 
@@ -203,7 +203,7 @@ public final class RaftCore {
         }
         leader.ticks++;
         replication.tick(leader);
-        if (!replication.hasHeardFromQuorum(leader)) {
+        if (!replication.isQuorumActive(leader)) {
             roles.becomeFollower(); // §6.2
             return;
         }
@@ -243,11 +243,11 @@ public final class RaftCore {
             return Role.LEADER;
         }
         if (state.role instanceof CandidateState candidate) {
-            return candidate.isPre ? Role.PRE_CANDIDATE : Role.CANDIDATE;
+            return candidate.isPreVote ? Role.PRE_CANDIDATE : Role.CANDIDATE;
         }
-        boolean isListener = state.configuration().isLearner(state.self)
+        boolean isNonVoter = state.configuration().isLearner(state.self)
                 || state.configuration().isReplica(state.self);
-        return isListener ? Role.LEARNER : Role.FOLLOWER;
+        return isNonVoter ? Role.LEARNER : Role.FOLLOWER;
     }
 
     /** Returns the latest term that this member has seen, which may not be durable yet. */
@@ -362,8 +362,8 @@ public final class RaftCore {
     public boolean canCommit() {
         LeaderState leader = state.leading();
         return leader != null
-                ? replication.hasHeardFromQuorum(leader)
-                : state.leader() != null && state.timer.hasHeardFromLeader();
+                ? replication.isQuorumActive(leader)
+                : state.leader() != null && state.timer.hasRecentLeaderContact();
     }
 
     /**

@@ -260,11 +260,12 @@ final class RaftLog extends ByValue {
      * @param hardTerm the durable term
      */
     void persisted(long hardTerm, long index, long term) {
-        boolean isOurs = matches(index, term);
-        long reached = isOurs ? Math.min(index, requestedIndex) : 0;
+        boolean isInCurrentLog = matches(index, term);
+        long reached = isInCurrentLog ? Math.min(index, requestedIndex) : 0;
         for (Iterator<Truncation> rest = truncations.iterator(); rest.hasNext(); ) {
             Truncation truncation = rest.next();
-            if (truncation.term < hardTerm || (truncation.term == hardTerm && isOurs && index >= truncation.next)) {
+            if (truncation.term < hardTerm
+                    || (truncation.term == hardTerm && isInCurrentLog && index >= truncation.next)) {
                 reached = Math.max(reached, truncation.covered);
                 rest.remove();
             }

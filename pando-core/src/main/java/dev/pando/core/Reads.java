@@ -23,10 +23,10 @@ final class Reads {
     void onRead(Event.Read event) {
         LeaderState leader = state.leading();
         if (leader == null) {
-            state.outbox.refuse(state, event.requestId(), Reason.NOT_LEADER, "This member is not the leader.");
+            state.reject(event.requestId(), Reason.NOT_LEADER, "This member is not the leader.");
         } else if (!commitment.hasCommittedInTerm(leader)) {
             String detail = "The new leader has not confirmed its commit index yet.";
-            state.outbox.refuse(state, event.requestId(), Reason.NOT_READY, detail);
+            state.reject(event.requestId(), Reason.NOT_READY, detail);
         } else {
             leader.newReads.add(event.requestId());
         }
@@ -53,7 +53,7 @@ final class Reads {
         ReadBatch batch = leader.readBatches.peekFirst();
         while (batch != null && batch.round() <= confirmed) {
             for (long requestId : batch.requestIds()) {
-                state.outbox.answer(new Outcome.ReadIndex(requestId, batch.index()));
+                state.outbox.report(new Outcome.ReadIndex(requestId, batch.index()));
             }
             leader.readBatches.removeFirst();
             batch = leader.readBatches.peekFirst();

@@ -41,7 +41,7 @@ final class Replication {
     }
 
     /** §6.2: whether a quorum, this leader included, was heard from within an election timeout. */
-    boolean hasHeardFromQuorum(LeaderState leader) {
+    boolean isQuorumActive(LeaderState leader) {
         return Quorum.isQuorum(state.configuration(), id -> {
             if (id.equals(state.self)) {
                 return true;
@@ -52,7 +52,7 @@ final class Replication {
     }
 
     void onAppendResponse(LeaderState leader, Progress progress, AppendResponse response) {
-        progress.heard(response.round());
+        progress.responded(response.round());
         if (response.success()) {
             accepted(progress, response.index());
         } else if (response.index() > progress.matchIndex && response.index() < progress.nextIndex) {
@@ -81,8 +81,7 @@ final class Replication {
             progress.isHeartbeatDue = true;
         } else if (response.round() >= progress.lossCheckRound) {
             progress.isLacking = true;
-            state.outbox.send(
-                    state.ballot, new Message.Lacking(state.self, progress.member, leader.term, progress.matchIndex));
+            state.send(new Message.Lacking(state.self, progress.member, leader.term, progress.matchIndex));
         }
     }
 
@@ -111,7 +110,7 @@ final class Replication {
             return;
         }
         List<LogEntry> entries = event.entries();
-        if (isHere(entries, event.fromIndex())) {
+        if (isInCurrentLog(entries, event.fromIndex())) {
             progress.stopLoading();
             send(leader, progress, entries);
         } else {
@@ -120,7 +119,7 @@ final class Replication {
     }
 
     /** Returns whether the entries start at {@code fromIndex} and belong to the current log. */
-    private boolean isHere(List<LogEntry> entries, long fromIndex) {
+    private boolean isInCurrentLog(List<LogEntry> entries, long fromIndex) {
         if (entries.isEmpty() || entries.get(0).index() != fromIndex) {
             return false;
         }
@@ -131,7 +130,7 @@ final class Replication {
     void onUnreachable(LeaderState leader, MemberId member) {
         Progress progress = leader.followers.get(member);
         if (progress != null) {
-            progress.lost();
+            progress.markUnreachable();
         }
     }
 
@@ -150,7 +149,7 @@ final class Replication {
         for (Progress progress : leader.followers.values()) {
             if (progress.needsSnapshot(log.baseIndex())) {
                 if (isEmptyRequestDue(progress)) {
-                    sendToFetch(leader, progress);
+                    sendInstallRequest(leader, progress);
                 }
                 continue;
             }
@@ -231,12 +230,11 @@ final class Replication {
      * Sends a heartbeat that probes the log's base, followed by the instruction to fetch a snapshot (§5.1). A follower
      * whose removal is committed gets a removal notice instead, since it needs no snapshot.
      */
-    private void sendToFetch(LeaderState leader, Progress progress) {
+    private void sendInstallRequest(LeaderState leader, Progress progress) {
         progress.removalNoticeRound = 0;
         request(leader, progress, log.baseIndex(), Entries.NONE);
         boolean isRemoved = progress.removalIndex != 0 && progress.removalIndex <= log.commitIndex();
-        state.outbox.send(
-                state.ballot,
+        state.send(
                 isRemoved
                         ? new Message.Removed(
                                 state.self,
@@ -249,7 +247,7 @@ final class Replication {
                                 leader.term,
                                 log.baseIndex(),
                                 sourceFor(leader, progress)));
-        progress.toldToFetch();
+        progress.sentInstallRequest();
     }
 
     /**
@@ -257,30 +255,28 @@ final class Replication {
      * compacted entries; that follower reports for itself whether its snapshot is recent enough. Followers that need a
      * snapshot are spread round-robin over the sources.
      */
-    private MemberId sourceFor(LeaderState leader, Progress needing) {
-        List<MemberId> able = new ArrayList<>();
+    private MemberId sourceFor(LeaderState leader, Progress recipient) {
+        List<MemberId> sources = new ArrayList<>();
         int turn = 0;
         for (Progress progress : leader.followers.values()) {
             if (progress.mayServeSnapshot(log.baseIndex(), state.options)) {
-                able.add(progress.member);
-            } else if (progress.needsSnapshot(log.baseIndex()) && progress.member.compareTo(needing.member) < 0) {
+                sources.add(progress.member);
+            } else if (progress.needsSnapshot(log.baseIndex()) && progress.member.compareTo(recipient.member) < 0) {
                 turn++;
             }
         }
-        return able.isEmpty() ? state.self : able.get(turn % able.size());
+        return sources.isEmpty() ? state.self : sources.get(turn % sources.size());
     }
 
     private void request(LeaderState leader, Progress progress, long previous, List<LogEntry> entries) {
-        state.outbox.send(
-                state.ballot,
-                new AppendRequest(
-                        state.self,
-                        progress.member,
-                        leader.term,
-                        previous,
-                        log.termAt(previous),
-                        entries,
-                        log.commitIndex(),
-                        leader.round));
+        state.send(new AppendRequest(
+                state.self,
+                progress.member,
+                leader.term,
+                previous,
+                log.termAt(previous),
+                entries,
+                log.commitIndex(),
+                leader.round));
     }
 }

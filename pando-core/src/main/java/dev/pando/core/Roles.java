@@ -16,11 +16,11 @@ final class Roles {
 
     /** Becomes a follower in a later term, whose leader is not known yet (§3.3). */
     void adoptTerm(long term) {
-        enter(term);
+        enterTerm(term);
         becomeFollower();
     }
 
-    private void enter(long term) {
+    private void enterTerm(long term) {
         state.ballot.adopt(term);
         state.installedIndex = 0;
     }
@@ -30,21 +30,21 @@ final class Roles {
         RoleState before = state.role;
         state.role = new FollowerState();
         if (before instanceof LeaderState leader) {
-            leave(leader);
+            stepDown(leader);
         } else if (before instanceof CandidateState candidate && candidate.bootstrap != null) {
             String detail = "Bootstrapping was abandoned because another member contacted this one.";
-            state.outbox.refuse(state, candidate.bootstrap.requestId(), Reason.NOT_LEADER, detail);
+            state.reject(candidate.bootstrap.requestId(), Reason.NOT_LEADER, detail);
         }
     }
 
-    private void leave(LeaderState leader) {
+    private void stepDown(LeaderState leader) {
         state.timer.forgetLeader();
         state.timer.start(state.random);
         String detail = "The leader stepped down before the read was confirmed.";
         for (LeaderState.ReadBatch batch : leader.readBatches) {
-            batch.requestIds().forEach(id -> state.outbox.refuse(state, id, Reason.NOT_LEADER, detail));
+            batch.requestIds().forEach(id -> state.reject(id, Reason.NOT_LEADER, detail));
         }
-        leader.newReads.forEach(id -> state.outbox.refuse(state, id, Reason.NOT_LEADER, detail));
+        leader.newReads.forEach(id -> state.reject(id, Reason.NOT_LEADER, detail));
     }
 
     /** Follows the leader of the current term. */
@@ -62,7 +62,7 @@ final class Roles {
                     "Both %s and %s are leaders in term %d.".formatted(leader, follower.leader, state.term()));
         }
         follower.leader = leader;
-        state.timer.hearFromLeader(state.random);
+        state.timer.recordLeaderContact(state.random);
         return follower;
     }
 
@@ -72,16 +72,16 @@ final class Roles {
 
     /** Increments the term and votes for this member (§3.4). */
     CandidateState becomeCandidate(@Nullable Bootstrap bootstrap) {
-        enter(state.term() + 1);
+        enterTerm(state.term() + 1);
         state.ballot.voteFor(state.self);
         return becomeCandidate(false, bootstrap);
     }
 
-    private CandidateState becomeCandidate(boolean isPre, @Nullable Bootstrap bootstrap) {
+    private CandidateState becomeCandidate(boolean isPreVote, @Nullable Bootstrap bootstrap) {
         if (state.role instanceof LeaderState) {
             throw new InvariantViolation("The leader tried to start an election in term " + state.term() + ".");
         }
-        CandidateState candidate = new CandidateState(isPre, bootstrap);
+        CandidateState candidate = new CandidateState(isPreVote, bootstrap);
         state.role = candidate;
         state.timer.start(state.random);
         return candidate;

@@ -17,25 +17,25 @@ final class Transfers {
         long requestId = event.requestId();
         LeaderState leader = state.leading();
         if (leader == null) {
-            state.outbox.refuse(state, requestId, Reason.NOT_LEADER, "This member is not the leader.");
+            state.reject(requestId, Reason.NOT_LEADER, "This member is not the leader.");
             return;
         }
         MemberId target = target(leader, event);
         Progress progress = target == null ? null : leader.followers.get(target);
         if (target == null) {
             String detail = "No other voter has responded within an election timeout.";
-            state.outbox.refuse(state, requestId, Reason.UNREACHABLE, detail);
+            state.reject(requestId, Reason.UNREACHABLE, detail);
         } else if (progress == null || !state.configuration().isLastingVoter(target)) {
             String detail = "The transfer target must be a voter other than the leader, but was " + target + ".";
-            state.outbox.refuse(state, requestId, Reason.IMPOSSIBLE, detail);
+            state.reject(requestId, Reason.IMPOSSIBLE, detail);
         } else if (progress.isUnresponsive(state.options)) {
             String detail = "Member " + target.brief() + " has not responded within an election timeout.";
-            state.outbox.refuse(state, requestId, Reason.UNREACHABLE, detail);
+            state.reject(requestId, Reason.UNREACHABLE, detail);
         } else if (leader.transferTarget != null && !leader.transferTarget.equals(target)) {
             String detail = "A leadership transfer to " + leader.transferTarget.brief() + " is already in progress.";
-            state.outbox.refuse(state, requestId, Reason.TRANSFERRING, detail);
+            state.reject(requestId, Reason.TRANSFERRING, detail);
         } else {
-            state.outbox.answer(new Outcome.Transferring(requestId, target));
+            state.outbox.report(new Outcome.Transferring(requestId, target));
             begin(leader, target, progress);
         }
     }
@@ -45,7 +45,7 @@ final class Transfers {
         if (event.target() != null) {
             return event.target();
         }
-        return leader.transferTarget != null ? leader.transferTarget : furthestVoter(leader);
+        return leader.transferTarget != null ? leader.transferTarget : mostUpToDateVoter(leader);
     }
 
     private void begin(LeaderState leader, MemberId target, Progress progress) {
@@ -58,16 +58,16 @@ final class Transfers {
     }
 
     /** Returns the responsive voter with the longest log. In joint consensus only voters of C_new qualify (§4.3). */
-    private @Nullable MemberId furthestVoter(LeaderState leader) {
-        Progress furthest = null;
+    private @Nullable MemberId mostUpToDateVoter(LeaderState leader) {
+        Progress best = null;
         for (Progress progress : leader.followers.values()) {
             boolean isCandidate =
                     state.configuration().isLastingVoter(progress.member) && !progress.isUnresponsive(state.options);
-            if (isCandidate && (furthest == null || progress.matchIndex > furthest.matchIndex)) {
-                furthest = progress;
+            if (isCandidate && (best == null || progress.matchIndex > best.matchIndex)) {
+                best = progress;
             }
         }
-        return furthest == null ? null : furthest.member;
+        return best == null ? null : best.member;
     }
 
     /** Continues the transfer when its target acknowledges entries. */
@@ -85,7 +85,7 @@ final class Transfers {
 
     private void sendTimeoutNow(LeaderState leader, MemberId target) {
         leader.hasSentTimeoutNow = true;
-        state.outbox.send(state.ballot, new Message.TimeoutNow(state.self, target, leader.term));
+        state.send(new Message.TimeoutNow(state.self, target, leader.term));
     }
 
     /** Abandons the transfer after an election timeout, since the target may be down. */
@@ -100,8 +100,8 @@ final class Transfers {
     }
 
     /** Sends TimeoutNow to the most up-to-date voter, so that stepping down does not cost an election timeout. */
-    void sendTimeoutNowToFurthest(LeaderState leader) {
-        MemberId target = furthestVoter(leader);
+    void sendTimeoutNowToSuccessor(LeaderState leader) {
+        MemberId target = mostUpToDateVoter(leader);
         if (target != null) {
             sendTimeoutNow(leader, target);
         }

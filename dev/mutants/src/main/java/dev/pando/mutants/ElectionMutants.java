@@ -39,14 +39,14 @@ final class ElectionMutants {
                     "A member votes for whoever asks next in the same term, too.",
                     CORE.edit(
                             "Elections",
-                            "boolean isFree = given == null || given.equals(request.from());",
-                            "boolean isFree = true;"),
+                            "boolean canVote = votedFor == null || votedFor.equals(request.from());",
+                            "boolean canVote = true;"),
                     CORE.edit("Elections", """
                             if (isGranted) {
                                 state.ballot.voteFor(request.from());
                             """, """
                             if (isGranted) {
-                                if (given == null) {
+                                if (votedFor == null) {
                                     state.ballot.voteFor(request.from());
                                 }
                             """)),
@@ -102,10 +102,10 @@ final class ElectionMutants {
                             "respond(request, request.term() > state.term() && mayLead(request) && state.isVoter());"),
                     CORE.edit(
                             "Elections",
-                            "boolean isGranted = request.term() == state.term() && isFree && mayLead(request);",
+                            "boolean isGranted = request.term() == state.term() && canVote && mayLead(request);",
                             """
                             boolean isGranted =
-                                    request.term() == state.term() && isFree && mayLead(request) && state.isVoter();
+                                    request.term() == state.term() && canVote && mayLead(request) && state.isVoter();
                             """)),
             Mutant.of(
                     "s11-term-changes-under-a-leader",
@@ -156,7 +156,7 @@ final class ElectionMutants {
             Mutant.of(
                     "l3-leader-needs-no-answers",
                     "A leader that no quorum answers goes on, and keeps the others from electing one.",
-                    CORE.edit("RaftCore", "if (!replication.hasHeardFromQuorum(leader)) {", "if (false) {")),
+                    CORE.edit("RaftCore", "if (!replication.isQuorumActive(leader)) {", "if (false) {")),
             Mutant.of(
                     "l4-later-term-ignores-the-leader",
                     "A member in a later term does not tell the leader so, and never comes back.",

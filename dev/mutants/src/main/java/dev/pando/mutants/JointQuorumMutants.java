@@ -42,14 +42,14 @@ final class JointQuorumMutants {
                     CORE.edit(
                             "Elections",
                             "if (Quorum.isQuorum(configuration,",
-                            "if (Quorum.isQuorum(candidate.isPre ? configuration.settled() : configuration,")),
+                            "if (Quorum.isQuorum(candidate.isPreVote ? configuration.settled() : configuration,")),
             Mutant.of(
                     "joint-vote-won-by-old-half",
                     "The old voters alone elect a leader, although the pre-vote needs both halves.",
                     CORE.edit(
                             "Elections",
                             "if (Quorum.isQuorum(configuration,",
-                            "if (Quorum.isQuorum(!candidate.isPre && configuration.isJoint() ? " + OLD_HALF
+                            "if (Quorum.isQuorum(!candidate.isPreVote && configuration.isJoint() ? " + OLD_HALF
                                     + " : configuration,")),
             Mutant.of(
                     "joint-single-new-voter-campaigns-at-once",

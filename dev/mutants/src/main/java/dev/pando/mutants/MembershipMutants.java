@@ -289,7 +289,7 @@ final class MembershipMutants {
                     "A learner is made a voter before it has answered: a wrong address takes the quorum away.",
                     CORE.edit(
                             "Membership",
-                            "if (progress != null && progress.catchUp.isQuick() && liveness.mayBeVoter(progress)) {",
+                            "if (progress != null && progress.catchUp.isCaughtUp() && liveness.mayBeVoter(progress)) {",
                             "if (progress != null) {")),
             Mutant.of(
                     "l1-change-takes-the-quorum-away",
@@ -314,8 +314,8 @@ final class MembershipMutants {
                     "A member that was cut off while it was removed asks those for votes for ever who do not tell it why not.",
                     CORE.edit(
                             "RaftCore",
-                            "membership.tellOfRemoval(request.from());",
-                            "whenLeading(leader -> membership.tellOfRemoval(request.from()));")),
+                            "membership.notifyIfRemoved(request.from());",
+                            "whenLeading(leader -> membership.notifyIfRemoved(request.from()));")),
             Mutant.of(
                     "p7-replica-does-not-inquire",
                     "A read replica that was cut off while it was removed waits for a leader for ever.",

@@ -17,7 +17,10 @@ final class ReadMutants {
             Mutant.of(
                     "s19-late-replies-confirm-a-later-read",
                     "Any answer counts for the latest round, also one to a request that came before the read.",
-                    CORE.edit("Replication", "progress.heard(response.round());", "progress.heard(leader.round);")),
+                    CORE.edit(
+                            "Replication",
+                            "progress.responded(response.round());",
+                            "progress.responded(leader.round);")),
             Mutant.of(
                     "s19-reads-share-a-round-that-is-answered",
                     "A read joins the round before it, which may be confirmed already.",
@@ -70,9 +73,9 @@ final class ReadMutants {
                     "s20-vote-right-after-a-start",
                     "Whoever has just started gives votes, although it may have heard from a leader just before.",
                     CORE.edit("ElectionTimer", """
-                            hearFromLeader(random);
+                            recordLeaderContact(random);
                             """, """
-                            silentTicks = electionTicks;
+                            ticksSinceContact = electionTicks;
                             start(random);
                             """)),
             Mutant.of(

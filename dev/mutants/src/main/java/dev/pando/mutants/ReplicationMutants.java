@@ -27,10 +27,10 @@ final class ReplicationMutants {
                     "s15-late-request-cuts-the-suffix",
                     "A request that brings nothing new cuts what the follower has beyond it.",
                     CORE.edit("Following", """
-                            if (known == entries.size()) {
+                            if (existing == entries.size()) {
                                 return false;
                             """, """
-                            if (known == entries.size()) {
+                            if (existing == entries.size()) {
                                 if (!entries.isEmpty()
                                         && request.lastIndex() < log.lastIndex()
                                         && request.lastIndex() >= log.commitIndex()) {
@@ -75,8 +75,8 @@ final class ReplicationMutants {
                     "That an entry was written is taken for that of the one that has replaced it.",
                     CORE.edit(
                             "RaftLog",
-                            "boolean isOurs = matches(index, term);",
-                            "boolean isOurs = index <= lastIndex() && term <= lastTerm();"),
+                            "boolean isInCurrentLog = matches(index, term);",
+                            "boolean isInCurrentLog = index <= lastIndex() && term <= lastTerm();"),
                     CORE.edit("RaftLog", """
                             for (Truncation truncation : truncations) {
                                 reached = Math.min(reached, truncation.kept);

@@ -38,7 +38,7 @@ public final class LogEntry {
     /** The largest array that several records share. A larger record gets its own array. */
     private static final int MAX_SHARED_BYTES = 64 << 10;
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] NO_BYTES = {};
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -82,13 +82,13 @@ public final class LogEntry {
     public static List<LogEntry> encodeAll(long group, long firstIndex, long term, long timeMs, Proposal proposal) {
         List<byte[]> payloads = proposal.payloads();
         Entries.Builder entries = new Entries.Builder();
-        byte[] shared = NOTHING;
+        byte[] shared = NO_BYTES;
         int used = 0;
         for (int i = 0; i < payloads.size(); i++) {
             byte[] payload = payloads.get(i);
             int length = HEADER_BYTES + payload.length;
             if (length > shared.length - used) {
-                shared = new byte[bytesTogether(payloads, i)];
+                shared = new byte[sharedArrayBytes(payloads, i)];
                 used = 0;
             }
             INT.set(shared, used + LENGTH, length);
@@ -111,7 +111,7 @@ public final class LogEntry {
      * Returns the size of the array for the records from {@code first} on. It is limited so that one live record
      * retains little memory.
      */
-    private static int bytesTogether(List<byte[]> payloads, int first) {
+    private static int sharedArrayBytes(List<byte[]> payloads, int first) {
         int bytes = HEADER_BYTES + payloads.get(first).length;
         for (int i = first + 1; i < payloads.size(); i++) {
             int length = HEADER_BYTES + payloads.get(i).length;

@@ -8,12 +8,12 @@ import java.nio.ByteOrder;
  * because a buffer per entry would be a sixth of the garbage that an entry produces. Not thread-safe.
  */
 public final class PayloadView {
-    private static final byte[] NOTHING = {};
+    private static final byte[] NO_BYTES = {};
 
     /** A placeholder that is never returned. */
-    private static final ByteBuffer NO_BUFFER = ByteBuffer.wrap(NOTHING);
+    private static final ByteBuffer NO_BUFFER = ByteBuffer.wrap(NO_BYTES);
 
-    private byte[] bytes = NOTHING;
+    private byte[] bytes = NO_BYTES;
     private ByteBuffer buffer = NO_BUFFER;
 
     /** Creates an empty view. */
@@ -36,7 +36,7 @@ public final class PayloadView {
 
     /** Releases the reference to the last entry. */
     public void clear() {
-        bytes = NOTHING;
+        bytes = NO_BYTES;
         buffer = NO_BUFFER;
     }
 }

@@ -50,8 +50,7 @@ final class Clients implements AutoCloseable {
     }
 
     /** The unexpected exception that terminated a client, or null. */
-    @Nullable
-    Throwable failure() {
+    @Nullable Throwable failure() {
         return failure;
     }
 

@@ -43,8 +43,7 @@ final class Seeds implements AutoCloseable {
     }
 
     /** Waits for the next seed's result; returns null if there are no more. Call from one thread only. */
-    @Nullable
-    SimulationResult next() throws InterruptedException {
+    @Nullable SimulationResult next() throws InterruptedException {
         lock.lock();
         try {
             while (!results.containsKey(returned)) {
