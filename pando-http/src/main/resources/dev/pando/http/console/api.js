@@ -72,7 +72,7 @@ async function send(method, path, body, headers = {}) {
     });
   }
   if (response.status === UNAUTHORIZED) {
-    token.set(null); // resending a wrong token every second would make the server reject all tokens
+    token.set(null); // resending a wrong token every second would make the server throttle this client
   }
   if (!response.ok) {
     throw await problem(response);
