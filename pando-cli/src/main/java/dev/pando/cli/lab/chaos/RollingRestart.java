@@ -20,13 +20,12 @@ final class RollingRestart implements Fault {
     @Override
     public Injection inject() throws IOException, InterruptedException {
         for (MemberProcess member : cluster.members()) {
-            member.close();
-            int exitCode = member.awaitExit(Cluster.TIMEOUT);
+            int exitCode = member.shutDown(Cluster.TIMEOUT);
             if (exitCode != 0) {
                 throw member.failure("was shut down but exited with code " + exitCode);
             }
             cluster.resume(member);
         }
-        return Injection.past("restarted all members in turn");
+        return Injection.completed("restarted all members in turn");
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.cli.lab.demo;
 
+import dev.pando.cli.lab.process.GapTracker;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import java.time.Duration;
@@ -19,7 +20,7 @@ final class Acknowledgements {
     private final Condition changed = lock.newCondition();
     private final LongConsumer progress;
 
-    private final Gaps gaps = new Gaps();
+    private final GapTracker gaps = new GapTracker();
     private long count;
     private long lastIndex;
     private @Nullable Throwable failure;
@@ -27,8 +28,8 @@ final class Acknowledgements {
     private boolean marked;
 
     private long markNs;
-    private boolean answered;
-    private long answeredNs;
+    private boolean isAcknowledgedSinceMark;
+    private long firstSinceMarkNs;
 
     /** @param progress receives the total count after each acknowledgement */
     Acknowledgements(LongConsumer progress) {
@@ -49,12 +50,12 @@ final class Acknowledgements {
         lock.lock();
         try {
             count++;
-            gaps.answered(nowNs);
+            gaps.acknowledged(nowNs);
             lastIndex = Math.max(lastIndex, index);
             progress.accept(count);
-            if (marked && !answered && submittedNs - markNs >= 0) {
-                answered = true;
-                answeredNs = nowNs;
+            if (marked && !isAcknowledgedSinceMark && submittedNs - markNs >= 0) {
+                isAcknowledgedSinceMark = true;
+                firstSinceMarkNs = nowNs;
             }
             changed.signalAll();
         } finally {
@@ -110,7 +111,7 @@ final class Acknowledgements {
         try {
             marked = true;
             markNs = nowNs;
-            answered = false;
+            isAcknowledgedSinceMark = false;
         } finally {
             lock.unlock();
         }
@@ -125,14 +126,14 @@ final class Acknowledgements {
         lock.lock();
         try {
             long leftNs = limit.toNanos();
-            while (!answered) {
+            while (!isAcknowledgedSinceMark) {
                 check();
                 if (leftNs <= 0) {
                     throw stalled(limit);
                 }
                 leftNs = changed.awaitNanos(leftNs);
             }
-            return answeredNs;
+            return firstSinceMarkNs;
         } finally {
             lock.unlock();
         }

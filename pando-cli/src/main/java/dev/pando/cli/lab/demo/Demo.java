@@ -11,8 +11,6 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
@@ -22,7 +20,7 @@ import java.util.Random;
  */
 final class Demo {
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
-    private static final int SMALLEST_THAT_FAILS_OVER = 3;
+    private static final int MIN_MEMBERS_FOR_FAILOVER = 3;
 
     private final Input input;
     private final Settings settings;
@@ -63,7 +61,7 @@ final class Demo {
                 "appending %,d lines (%,d bytes) through all members concurrently", input.lines(), input.bytes());
         Gate gate = new Gate(settings.killFor().isZero() ? beforeKill : 0);
         try (Progress progress = Progress.of(environment, "append", Math.max(1, input.lines()), " lines", 1);
-                Senders senders = new Senders(input, clients(), gate, progress::stepTo)) {
+                Senders senders = new Senders(input, cluster.clients(settings.members()), gate, progress::stepTo)) {
             Events events = appendThroughEvents(senders, gate);
             progress.end();
             progressLog.print(
@@ -81,14 +79,6 @@ final class Demo {
                     progressLog.sinceStart(),
                     null);
         }
-    }
-
-    private List<PandoClient> clients() {
-        List<PandoClient> clients = new ArrayList<>();
-        for (int i = 0; i < settings.members(); i++) {
-            clients.add(cluster.clientOf(i));
-        }
-        return clients;
     }
 
     /** Kills, adds and removes members while the senders append. Returns when all lines are acknowledged. */
@@ -138,14 +128,14 @@ final class Demo {
         member.kill();
         senders.acknowledgements().mark(System.nanoTime());
         gate.openTo(beforeLeave);
-        boolean failsOver = settings.members() >= SMALLEST_THAT_FAILS_OVER;
+        boolean failsOver = settings.members() >= MIN_MEMBERS_FOR_FAILOVER;
         if (!failsOver) {
             cluster.resume(member);
         }
-        long answeredNs = half < input.lines()
+        long acknowledgedNs = half < input.lines()
                 ? senders.acknowledgements().awaitFirstSinceMark(STALL_TIMEOUT)
                 : firstEntryAfter(leader.term());
-        Duration failover = Duration.ofNanos(answeredNs - killedNs);
+        Duration failover = Duration.ofNanos(acknowledgedNs - killedNs);
         progressLog.print(
                 "killed the leader, %s, with SIGKILL: appends resumed after %,d ms", member, failover.toMillis());
         if (failsOver) {
@@ -156,11 +146,7 @@ final class Demo {
     }
 
     private long firstEntryAfter(long term) {
-        List<String> running = cluster.members().stream()
-                .filter(MemberProcess::isRunning)
-                .map(MemberProcess::address)
-                .toList();
-        try (PandoClient client = cluster.connect(running);
+        try (PandoClient client = cluster.connect(cluster.runningAddresses());
                 Listener entries = client.tail(1, true)) {
             Optional<Entry> entry = entries.poll(STALL_TIMEOUT);
             while (entry.isPresent() && entry.get().term() <= term) {

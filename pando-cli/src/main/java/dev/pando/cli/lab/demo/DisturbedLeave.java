@@ -6,15 +6,13 @@ import dev.pando.RaftException;
 import dev.pando.Status;
 import dev.pando.cli.lab.process.Await;
 import dev.pando.cli.lab.process.Cluster;
+import dev.pando.cli.lab.process.MemberMessages;
 import dev.pando.cli.lab.process.MemberProcess;
-import dev.pando.cli.support.CommandException;
-import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Makes one of two members leave, and kills and restarts one of the two during the leave. */
@@ -48,7 +46,7 @@ final class DisturbedLeave {
                 retryLeave(observer);
             } else {
                 Await.until(() -> leaver + " has left", LEAVE_LIMIT, leaving::isDone);
-                check(leaving);
+                ScenarioDriver.checkSucceeded(leaving, leaver + " failed to leave");
             }
         }
         driver.stats().left(Duration.ofNanos(System.nanoTime() - startNs));
@@ -72,7 +70,7 @@ final class DisturbedLeave {
             Await.until(
                     () -> leaver + " is removed from the membership",
                     driver.limit(),
-                    () -> leaving.isDone() || !isThere(observer));
+                    () -> leaving.isDone() || !isStillMember(observer));
         }
         Thread.sleep(kill.delayMs());
         driver.kill(victim);
@@ -82,44 +80,34 @@ final class DisturbedLeave {
         if (victim == leaver) {
             cluster.relaunch(leaver); // if it has already left, it exits immediately
         } else {
-            driver.resume(stayer);
-        }
-    }
-
-    private void check(CompletableFuture<Void> leaving) {
-        try {
-            leaving.join();
-        } catch (CompletionException e) {
-            ErrorReport failure = ErrorReport.of(e);
-            throw new CommandException(
-                    failure.exitCode(), "%s failed to leave: %s".formatted(leaver, failure.message()), e);
+            cluster.resume(stayer);
         }
     }
 
     /** Finishes an abandoned leave: requests it again unless the first request took effect. */
     private void retryLeave(PandoClient observer) throws InterruptedException {
-        AtomicBoolean wasStillThere = new AtomicBoolean();
+        AtomicBoolean wasStillMember = new AtomicBoolean();
         Await.until(() -> leaver + " has left on a second attempt", LEAVE_LIMIT, () -> {
-            if (!isThere(observer)) {
+            if (!isStillMember(observer)) {
                 return true;
             }
             try (PandoClient client = cluster.connect(List.of(leaver.address()))) {
                 client.leave();
-                wasStillThere.set(true);
+                wasStillMember.set(true);
             } catch (RaftException e) {
                 // The member may be starting or exiting. The next membership check decides.
             }
             return false;
         });
-        if (wasStillThere.get()) {
+        if (wasStillMember.get()) {
             driver.stats().undone();
         }
         driver.progressLog()
-                .print("%s %s", leaver, wasStillThere.get() ? "left on a second attempt" : "had already left");
+                .print("%s %s", leaver, wasStillMember.get() ? "left on a second attempt" : "had already left");
     }
 
     /** Whether the leaver is still a member, or its removal is not known to be committed. */
-    private boolean isThere(PandoClient observer) {
+    private boolean isStillMember(PandoClient observer) {
         try {
             Status status = observer.status();
             return status.rosterIndex() > status.commitIndex()
@@ -142,6 +130,6 @@ final class DisturbedLeave {
 
     /** Whether the restart was rejected because the member had persisted its removal before it was killed. */
     private boolean wasRemovalPersisted() {
-        return leaver.lastErrorLine().contains("was removed from its cluster, or left it");
+        return leaver.lastErrorLine().contains(MemberMessages.ALREADY_REMOVED);
     }
 }

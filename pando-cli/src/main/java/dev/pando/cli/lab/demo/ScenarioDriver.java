@@ -6,12 +6,16 @@ import dev.pando.cli.lab.process.Await;
 import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.MemberProcess;
 import dev.pando.cli.lab.process.ProgressLog;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.PandoFacade;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /**
@@ -88,25 +92,20 @@ final class ScenarioDriver {
 
     /** Waits until an append submitted after the last kill is acknowledged. */
     void awaitService() throws InterruptedException {
-        long answeredNs = senders.acknowledgements().awaitFirstSinceMark(limit);
-        Duration took = Duration.ofNanos(answeredNs - killedNs);
+        long acknowledgedNs = senders.acknowledgements().awaitFirstSinceMark(limit);
+        Duration took = Duration.ofNanos(acknowledgedNs - killedNs);
         stats.failedOver(took);
         progressLog.print("appends resumed %,d ms after the kill", took.toMillis());
     }
 
     /** Shuts a member down gracefully and waits for its process to exit. */
     void close(MemberProcess member) throws InterruptedException {
-        member.close();
-        int exitCode = member.awaitExit(limit);
+        int exitCode = member.shutDown(limit);
         if (exitCode != 0) {
             throw member.failure(
                     exitCode < 0 ? "did not shut down within " + limit.toSeconds() + " s" : "failed during shutdown");
         }
         stats.closed();
-    }
-
-    void resume(MemberProcess member) throws IOException, InterruptedException {
-        cluster.resume(member);
     }
 
     /** Replaces a killed member with a new one. */
@@ -124,12 +123,12 @@ final class ScenarioDriver {
         Set<String> expected = cluster.members().stream().map(MemberProcess::id).collect(Collectors.toSet());
         long committed = Await.value(() -> "a leader reports the membership", limit, cluster::status)
                 .commitIndex();
-        Seen seen = new Seen();
+        ReportedMembers reported = new ReportedMembers();
         Await.until(
                 () -> "the members are exactly %s, all voters with the first %,d entries; the leader reports %s"
-                        .formatted(cluster.members(), committed, seen),
+                        .formatted(cluster.members(), committed, reported),
                 limit,
-                () -> seen.update(cluster.status()) && seen.areVoters(expected, committed));
+                () -> reported.update(cluster.status()) && reported.areVoters(expected, committed));
     }
 
     /** Compares the members' logs up to the current commit index. */
@@ -144,12 +143,26 @@ final class ScenarioDriver {
         senders.awaitEachAcknowledged(limit);
     }
 
+    /**
+     * Rethrows the failure of a completed operation, with its exit code.
+     *
+     * @param what describes the failure; it precedes the cause in the message
+     */
+    static void checkSucceeded(CompletableFuture<Void> operation, String what) {
+        try {
+            operation.join();
+        } catch (CompletionException e) {
+            ErrorReport failure = ErrorReport.of(e);
+            throw new CommandException(failure.exitCode(), what + ": " + failure.message(), e);
+        }
+    }
+
     static boolean isVoter(MemberStatus member) {
         return member.role().equals("leader") || member.role().equals("voter");
     }
 
     /** The membership that the leader last reported. */
-    private static final class Seen {
+    private static final class ReportedMembers {
         private List<MemberStatus> members = List.of();
 
         boolean update(Optional<Status> status) {

@@ -1,6 +1,5 @@
 package dev.pando.cli.lab.demo;
 
-import dev.pando.PandoClient;
 import dev.pando.cli.lab.process.Cluster;
 import dev.pando.cli.lab.process.ProgressLog;
 import dev.pando.cli.output.Progress;
@@ -10,8 +9,6 @@ import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 
 /**
@@ -67,10 +64,11 @@ final class ScenarioRun {
         progressLog.print(
                 "%s, %,d rounds, seed %d; one process per member",
                 settings.scenario().label(), settings.rounds(), settings.seed());
-        cluster.grow(membersAtFirst());
+        cluster.grow(initialMembers());
         progressLog.print("appending %,d lines per second through %d concurrent clients", LINES_PER_SECOND, SENDERS);
         RateLimiter rateLimiter = new RateLimiter(LINES_PER_SECOND, System::nanoTime);
-        try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(), rateLimiter, count -> {})) {
+        try (Senders senders =
+                new Senders(input.repeated(Long.MAX_VALUE), cluster.clients(SENDERS), rateLimiter, count -> {})) {
             senders.start();
             long sendingNs = System.nanoTime();
             runRounds(rounds(
@@ -86,7 +84,7 @@ final class ScenarioRun {
         }
     }
 
-    private int membersAtFirst() {
+    private int initialMembers() {
         return switch (settings.scenario()) {
             case GROW_SHRINK, ONE_TWO_ONE -> 1;
             default -> settings.members();
@@ -104,14 +102,6 @@ final class ScenarioRun {
             }
             case DEFAULT -> throw new IllegalArgumentException("The default scenario has no rounds.");
         };
-    }
-
-    private List<PandoClient> clients() {
-        List<PandoClient> clients = new ArrayList<>();
-        for (int i = 0; i < SENDERS; i++) {
-            clients.add(cluster.clientOf(i));
-        }
-        return clients;
     }
 
     private void runRounds(Rounds rounds) throws IOException, InterruptedException {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class Cluster implements AutoCloseable {
     private final List<MemberProcess> members = new CopyOnWriteArrayList<>();
 
     private int launched;
-    private volatile boolean ending;
+    private volatile boolean isShuttingDown;
 
     /**
      * @param folder the parent of the members' directories
@@ -65,6 +66,16 @@ public final class Cluster implements AutoCloseable {
 
     public List<MemberProcess> members() {
         return List.copyOf(members);
+    }
+
+    /** The addresses of all members, running or not. */
+    public List<String> addresses() {
+        return members.stream().map(MemberProcess::address).toList();
+    }
+
+    /** Returns the oldest member other than the given one. */
+    public MemberProcess otherThan(MemberProcess member) {
+        return members.get(members.get(0) == member ? 1 : 0);
     }
 
     /** Starts the first member, then joins the others concurrently. */
@@ -185,7 +196,7 @@ public final class Cluster implements AutoCloseable {
 
     /** The status as reported by any running member; empty if none is running or responds. */
     private Optional<Status> anyStatus() {
-        List<String> running = running();
+        List<String> running = runningAddresses();
         if (running.isEmpty()) {
             return Optional.empty();
         }
@@ -198,10 +209,14 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns a client that tries the given member first, then the following members in turn. */
     public PandoClient clientOf(int first) {
-        List<String> via =
-                new ArrayList<>(members.stream().map(MemberProcess::address).toList());
+        List<String> via = new ArrayList<>(addresses());
         Collections.rotate(via, -first);
         return connect(via);
+    }
+
+    /** Returns {@code count} clients, each of which tries a different member first. */
+    public List<PandoClient> clients(int count) {
+        return IntStream.range(0, count).mapToObj(this::clientOf).toList();
     }
 
     /** Returns a client connected to one running member. */
@@ -217,7 +232,7 @@ public final class Cluster implements AutoCloseable {
     /** Shuts all members down gracefully, and kills those that do not exit in time. */
     @Override
     public void close() {
-        ending = true;
+        isShuttingDown = true;
         members.forEach(MemberProcess::close);
         try {
             for (MemberProcess member : members) {
@@ -231,12 +246,13 @@ public final class Cluster implements AutoCloseable {
 
     /** Kills all members with SIGKILL and waits until they are gone. Used when this process is exiting. */
     public void killNow() {
-        ending = true;
+        isShuttingDown = true;
         members.forEach(MemberProcess::killNow);
         members.forEach(MemberProcess::awaitGone);
     }
 
-    private List<String> running() {
+    /** The addresses of the members whose process is alive. */
+    public List<String> runningAddresses() {
         return members.stream()
                 .filter(MemberProcess::isRunning)
                 .map(MemberProcess::address)
@@ -260,7 +276,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     private MemberProcess newMember(MemberPlacement placement) throws IOException {
-        checkNotEnding();
+        checkNotShuttingDown();
         Path home = folder.resolve("member-" + launched);
         MemberProcess member = new MemberProcess(launched, home, placements.data(launched, home), placement);
         members.add(member);
@@ -269,17 +285,17 @@ public final class Cluster implements AutoCloseable {
 
     private void launch(MemberProcess member, String command, List<String> options)
             throws IOException, InterruptedException {
-        checkNotEnding();
+        checkNotShuttingDown();
         List<String> all = new ArrayList<>(options);
         all.addAll(tuning);
         member.launch(command, all);
-        if (ending) {
+        if (isShuttingDown) {
             member.killNow();
         }
     }
 
-    private void checkNotEnding() {
-        if (ending) {
+    private void checkNotShuttingDown() {
+        if (isShuttingDown) {
             throw new CommandException("the cluster is shutting down");
         }
     }
@@ -289,8 +305,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** The {@code --via} option for a member that is already in the list: all other members. */
-    private List<String> via(MemberProcess asking) {
-        return viaAll(members.stream().filter(member -> member != asking));
+    private List<String> via(MemberProcess joiner) {
+        return viaAll(members.stream().filter(member -> member != joiner));
     }
 
     private static List<String> viaAll(Stream<MemberProcess> members) {
