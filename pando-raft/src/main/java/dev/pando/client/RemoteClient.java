@@ -231,7 +231,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Listener tail(long fromIndex, boolean follow) {
         if (fromIndex < 1) {
-            throw new IllegalArgumentException("The first index must be at least 1, but was " + fromIndex + ".");
+            throw new IllegalArgumentException("The start index must be at least 1, not " + fromIndex + ".");
         }
         checkOpen();
         return engine.tail(fromIndex, follow);

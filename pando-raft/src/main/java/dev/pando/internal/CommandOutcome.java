@@ -36,7 +36,7 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection) {
     /** @throws IllegalArgumentException if the bytes are not an encoded outcome, or the codec rejects them */
     public static <R> CommandOutcome<R> decode(byte[] encoded, Codec<R> codec) {
         if (encoded.length == 0 || (encoded[0] != RESULT && encoded[0] != REJECTED)) {
-            throw new IllegalArgumentException("The bytes are not an encoded command outcome.");
+            throw new IllegalArgumentException("A command's result could not be decoded: its first byte is missing or unknown.");
         }
         byte[] content = Arrays.copyOfRange(encoded, 1, encoded.length);
         return encoded[0] == RESULT

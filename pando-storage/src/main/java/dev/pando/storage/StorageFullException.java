@@ -9,11 +9,12 @@ import java.nio.file.Path;
 public final class StorageFullException extends StorageException {
     private static final long serialVersionUID = 1L;
 
+    /** @param bytes the size of the write; 1 if it is unknown */
     public StorageFullException(Path directory, long bytes, Throwable cause) {
         super(
-                "The disk of " + directory + " is full: there is no space for " + bytes
-                        + " more bytes. Nothing was written and no data is lost. Free some disk space to"
-                        + " continue.",
+                "The disk of " + directory + " is full"
+                        + (bytes > 1 ? ": there is no space for " + bytes + " more bytes" : "")
+                        + ". Nothing was written and no data is lost. Free some disk space to continue.",
                 cause);
     }
 }

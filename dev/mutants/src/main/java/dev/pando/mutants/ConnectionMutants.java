@@ -34,8 +34,8 @@ final class ConnectionMutants {
                             "The periodic reload of the TLS files does not check open connections.",
                             TRANSPORT.edit(
                                     "tcp/TlsLayer",
-                                    "if (files.refreshAnew()) {",
-                                    "if (files.refreshAnew() && false) {"))
+                                    "if (files.refreshAndRetry()) {",
+                                    "if (files.refreshAndRetry() && false) {"))
                     .ruleTestsAlone(TLS),
             Mutant.of(
                             "handshake-outlives-revocation",
@@ -47,7 +47,7 @@ final class ConnectionMutants {
                     "A member accepts a connection that is meant for another member.",
                     RAFT.edit(
                             "runtime/node/ConnectionAcceptor",
-                            "hello.expected() != null && !hello.expected().equals(here.self())",
+                            "hello.expected() != null && !hello.expected().equals(target.self())",
                             "false")),
             Mutant.of(
                     "handshake-ignores-cluster-of-clients",

@@ -183,7 +183,7 @@ final class MembershipMutants {
                             """),
                     RAFT.edit(
                             "runtime/node/LeaderRequestRouter",
-                            "refuseWhere(f -> true, \"The leader has changed. Retry the request.\");",
+                            "rejectWhere(f -> true, \"The leader has changed. Retry the request.\");",
                             "")),
             Mutant.of(
                     "s28-retried-join-is-refused",
@@ -210,9 +210,9 @@ final class MembershipMutants {
                             return identity.state() == Identity.State.JOINING
                                     || (identity.state() == Identity.State.ESTABLISHED
                                             && !identity.admission().via().isEmpty()
-                                            && !wasThere);
+                                            && !wasAdmitted);
                             """,
-                            "return identity.state() == Identity.State.JOINING && !wasThere;")),
+                            "return identity.state() == Identity.State.JOINING && !wasAdmitted;")),
             Mutant.of(
                     "s28-replica-takes-itself-for-let-in",
                     "A read replica that was let in by an entry that was replaced does not ask again.",
@@ -275,7 +275,7 @@ final class MembershipMutants {
                     "A joiner that names a member that is there takes its place.",
                     RAFT.edit(
                             "runtime/membership/ConfigChangeQueue",
-                            "if (node.mayBeThere(replaced)) {",
+                            "if (node.isResponsive(replaced)) {",
                             "if (false) {")),
             Mutant.of(
                     "l7-unready-change-keeps-all-waiting",
@@ -350,6 +350,6 @@ final class MembershipMutants {
                     "A client that stays connected to one member knows no other when that leaves.",
                     RAFT.edit(
                             "runtime/node/StateChangeNotifier",
-                            "components.packetRouter.rosterChanged(components.statusPublisher.statusReply(UNASKED));",
+                            "components.packetRouter.rosterChanged(components.statusPublisher.statusReply(UNSOLICITED));",
                             "")));
 }

@@ -33,8 +33,8 @@ final class SessionMutants {
                     "A new leader takes appends before it has applied what earlier leaders appended.",
                     RAFT.edit(
                             "runtime/append/AppendAdmission",
-                            "if (latestSessions != null || !node.leads() || !node.hasAppliedOwnTerm()) {",
-                            "if (latestSessions != null || !node.leads()) {")),
+                            "if (latestSessions != null || !node.isLeader() || !node.hasAppliedOwnTerm()) {",
+                            "if (latestSessions != null || !node.isLeader()) {")),
             Mutant.of(
                     "s24-table-outlives-its-leadership",
                     "A leader that comes back goes on with the sessions of its earlier leadership.",

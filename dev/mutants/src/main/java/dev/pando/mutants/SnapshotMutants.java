@@ -129,7 +129,7 @@ final class SnapshotMutants {
                     "A newer snapshot is fetched over one that is about to take the place of the log.",
                     RAFT.edit(
                             "runtime/node/RaftNode",
-                            "if (!components.installer.isUnderWay()) {",
+                            "if (!components.installer.isPending()) {",
                             "if (!isStopped()) {")),
             Mutant.of(
                     "p15-full-disk-ends-a-fetch-for-good",

@@ -42,7 +42,7 @@ public record Configuration(
         learners = learners.stream().sorted().toList();
         replicas = replicas.stream().sorted().toList();
         if (level < ProtocolLevel.LOWEST || level > ProtocolLevel.MAX) {
-            throw new IllegalArgumentException("The configuration has the invalid protocol level " + level + ".");
+            throw new IllegalArgumentException("The cluster configuration has the invalid protocol level " + level + ".");
         }
     }
 
@@ -204,7 +204,7 @@ public record Configuration(
             int format = Byte.toUnsignedInt(in.get());
             int level = format >= WITH_LEVEL ? Short.toUnsignedInt(in.getShort()) : ProtocolLevel.LOWEST;
             if (format < WITHOUT_REPLICAS || format > WITH_LEVEL) {
-                throw new IllegalArgumentException("The configuration has format " + format + " and protocol level "
+                throw new IllegalArgumentException("The cluster configuration has format " + format + " and protocol level "
                         + level + ", but this version supports only formats 1 to 3. It was written by a newer "
                         + "version.");
             }
@@ -215,15 +215,15 @@ public record Configuration(
                     format == WITHOUT_REPLICAS ? List.of() : decodeServers(in),
                     level);
             if (in.hasRemaining()) {
-                throw new IllegalArgumentException("The configuration has " + in.remaining() + " trailing bytes.");
+                throw new IllegalArgumentException("The encoded cluster configuration has " + in.remaining() + " trailing bytes.");
             }
             if (!Arrays.equals(configuration.encode(), encoded)) {
                 throw new IllegalArgumentException(
-                        "The configuration is not in canonical form; for example, its servers are not " + "sorted.");
+                        "The encoded cluster configuration is not canonical; for example, its servers are not sorted.");
             }
             return configuration;
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("The configuration is truncated after " + encoded.length + " bytes.", e);
+            throw new IllegalArgumentException("The encoded cluster configuration is truncated after " + encoded.length + " bytes.", e);
         }
     }
 
@@ -231,7 +231,7 @@ public record Configuration(
         int count = Short.toUnsignedInt(in.getShort());
         if (count > MAX_SERVERS) {
             throw new IllegalArgumentException(
-                    "The configuration lists " + count + " servers, which is above the limit.");
+                    "The encoded cluster configuration lists " + count + " servers, which is above the limit.");
         }
         List<Server> servers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -254,7 +254,7 @@ public record Configuration(
                     .decode(ByteBuffer.wrap(utf8))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("The configuration has an address that is not valid UTF-8.", e);
+            throw new IllegalArgumentException("The encoded cluster configuration has a member address that is not valid UTF-8.", e);
         }
     }
 

@@ -62,7 +62,7 @@ class ConfigurationTest {
     void noLevelIsBelowTheLowest() {
         assertThatThrownBy(() -> JOINT.atLevel(0))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("The configuration has the invalid protocol level 0.");
+                .hasMessage("The cluster configuration has the invalid protocol level 0.");
     }
 
     @Test
@@ -92,7 +92,7 @@ class ConfigurationTest {
                 byte[] cut = Arrays.copyOf(whole, length);
                 assertThatThrownBy(() -> Configuration.decode(cut))
                         .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessage("The configuration is truncated after " + cut.length + " bytes.");
+                        .hasMessage("The encoded cluster configuration is truncated after " + cut.length + " bytes.");
             }
         }
     }
@@ -112,7 +112,7 @@ class ConfigurationTest {
         newer[0] = 4;
         assertThatThrownBy(() -> Configuration.decode(newer))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("The configuration has format 4 and protocol level 7, but this version supports "
+                .hasMessage("The cluster configuration has format 4 and protocol level 7, but this version supports "
                         + "only formats 1 to 3. It was written by a newer version.");
     }
 
@@ -121,7 +121,7 @@ class ConfigurationTest {
         byte[] bytes = {1, (byte) 0xff, (byte) 0xff};
         assertThatThrownBy(() -> Configuration.decode(bytes))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("The configuration lists 65535 servers, which is above the limit.");
+                .hasMessage("The encoded cluster configuration lists 65535 servers, which is above the limit.");
     }
 
     @Test

@@ -85,7 +85,7 @@ public final class CommittedCommands {
             return () -> command.completeWith(cached);
         }
         RaftException lost = new OutcomeUnknownException(
-                "The command has taken effect, once, but its result is no longer known because a snapshot replaced its entry.");
+                "The command was applied exactly once, so do not retry it. Its result is unknown, because a" + " snapshot has replaced its entry.");
         return () -> command.fail(lost);
     }
 

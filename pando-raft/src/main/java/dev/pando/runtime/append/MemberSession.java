@@ -240,8 +240,7 @@ public final class MemberSession {
             return () -> append.complete(where);
         }
         RaftException unknown = new OutcomeUnknownException(
-                "The append was committed, once, but its index is no longer known because a snapshot replaced"
-                        + " its entry.");
+                "The append was committed exactly once, so do not retry it. Its index is unknown, because a" + " snapshot has replaced its entry.");
         return () -> append.fail(unknown);
     }
 
@@ -285,7 +284,7 @@ public final class MemberSession {
     public void close(RaftException cause) {
         closeCause = cause;
         List<Runnable> completions = failInFlight(() -> new OutcomeUnknownException(
-                "The append was sent, and the member stopped before the outcome was known: it may be committed, once.",
+                "The append was sent, and the member stopped before the outcome was known: it may still be committed, at most once.",
                 cause));
         completions.addAll(failures(unsent, cause));
         unsent.clear();
@@ -334,7 +333,7 @@ public final class MemberSession {
         open = false;
         session = 0;
         complete(failInFlight(() -> new OutcomeUnknownException("The append was sent, and its session is gone ("
-                + detail + "): it may have been committed, once. Pando does not retry it.")));
+                + detail + "): it may have been committed, at most once. Pando does not retry it.")));
     }
 
     /** Empties the window, and returns the completions that fail its appends. */

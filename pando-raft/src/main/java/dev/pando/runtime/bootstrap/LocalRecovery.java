@@ -85,7 +85,7 @@ public final class LocalRecovery implements Recovery {
                         default -> " has not joined a cluster yet, so it has no data to recover.";
                     };
             throw new InvalidDataException("Member " + identity.member() + " in " + directory.path() + why
-                    + " Recover from the data of another member.");
+                    + " Run the recovery on another member's data directory instead.");
         }
         LogStore store = directory.openGroup(NodeConfig.GROUP);
         LocalRecovery recovery = new LocalRecovery(random, directory, identity, store);

@@ -173,7 +173,7 @@ public final class MemberBootstrap {
             loops.attach(node::fail, node.components().repairCoordinator::found, log);
             return new Started(member, launch(node, resources, acceptor, identity, intent));
         } catch (CorruptLogException e) {
-            log.warn("{} The member can't start until the missing data is fetched from other members.", e.damage());
+            log.warn("{} The member can't start until it has fetched the missing data from other members.", e.damage());
             throw e;
         }
     }

@@ -74,7 +74,7 @@ public final class MemberLoops {
     public static StorageFailedException storageFailed(IOException failure) {
         return new StorageFailedException(
                 "The member's storage failed, and the member has stopped: " + failure.getMessage()
-                        + " Fix the disk, then resume the member.",
+                        + " Fix the disk, then restart the member with its data directory (resume).",
                 failure);
     }
 

@@ -192,7 +192,7 @@ public final class LocalLog implements Log {
             try {
                 if (!limiter.await(held(bytes), deadlineNanos)) {
                     throw new NotDoneException(
-                            "Timed out because too many appends were pending; the payload was not appended.");
+                            "Timed out because too many appends were pending; the payload was not appended. Retrying is" + " safe.");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -345,7 +345,7 @@ public final class LocalLog implements Log {
     @Override
     public Flow.Publisher<Entry> publisher(long fromIndex, Executor executor) {
         if (fromIndex < 1) {
-            throw new IllegalArgumentException("The log begins at index 1, not " + fromIndex + ".");
+            throw new IllegalArgumentException("The start index must be at least 1, not " + fromIndex + ".");
         }
         return new EntryPublisher(dispatcher, fromIndex, executor);
     }

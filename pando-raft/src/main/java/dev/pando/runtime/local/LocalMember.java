@@ -371,7 +371,7 @@ public final class LocalMember implements Member {
             await(leaveAsync(), 2L * node.config().electionTimeoutMs(), "Leaving the cluster timed out.");
         } catch (RaftException e) {
             // The cluster is unreachable, or this is its last member and there is nothing to leave.
-            node.log().info("Closing the member without leaving the cluster: {}", e.getMessage());
+            node.log().info("This ephemeral member could not leave its cluster before closing. If other members are" + " running, remove it through one of them. Cause: {}", e.getMessage());
         }
     }
 

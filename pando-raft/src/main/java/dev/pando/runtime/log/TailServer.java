@@ -39,7 +39,7 @@ public final class TailServer {
         String problem = own.size() >= MAX_PER_CONNECTION || own.containsKey(tail.requestId())
                 ? "A connection may have at most " + MAX_PER_CONNECTION + " tails, each with its own request id."
                 : tail.fromIndex() < 1 || tail.creditBytes() < 0
-                        ? "The log begins at index 1, not " + tail.fromIndex() + "."
+                        ? "The start index must be at least 1, not " + tail.fromIndex() + "."
                         : null;
         if (problem != null) {
             connection.send(

@@ -124,7 +124,7 @@ final class AppendFrames {
     private static void write(Packet.CommandResults results, Output out) throws IOException {
         if (results.outcomes().size() > Packet.CommandResults.MAX_OUTCOMES) {
             throw new IllegalArgumentException(
-                    results.outcomes().size() + " outcomes can't be sent in one packet; the limit is "
+                    results.outcomes().size() + " command results can't be sent in one packet; the limit is "
                             + Packet.CommandResults.MAX_OUTCOMES + ".");
         }
         out.u64(results.session());

@@ -71,7 +71,7 @@ public interface Output {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         if (utf8.length > MAX_TEXT_BYTES) {
             throw new IllegalArgumentException(
-                    "A string of " + utf8.length + " bytes can't be sent; the limit is 65,535.");
+                    "An address, name or message in a packet has " + utf8.length + " bytes; the limit is 65,535.");
         }
         u16(utf8.length);
         bytes(utf8, 0, utf8.length);

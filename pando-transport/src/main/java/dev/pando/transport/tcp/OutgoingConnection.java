@@ -163,7 +163,7 @@ final class OutgoingConnection {
     private Verdict verdict(FrameInput in) throws IOException, WireFormatException {
         byte[] magic = Handshake.magic();
         if (!Arrays.equals(in.bytes(magic.length), magic)) {
-            throw new WireFormatException("Its response does not start with Pando's handshake.");
+            throw new WireFormatException("The peer's response does not start with Pando's handshake.");
         }
         byte[] frame = in.frame(FrameBound.HANDSHAKE_BYTES);
         if (frame == null) {

@@ -157,7 +157,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         } catch (IOException e) {
             failed = e;
         } catch (RuntimeException | Error e) {
-            failed = new IOException("The next segment could not be preallocated: " + e, e);
+            failed = new IOException("The next log segment could not be preallocated in " + directory + ": " + e, e);
         } finally {
             prepared(spare, failed); // always, because close() waits for it
         }
