@@ -167,7 +167,8 @@ final class ClientEngine implements FailoverConnection.Owner {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> left) -> {
             FailoverConnection.Peer peer = connection.peer();
             if (peer == null) {
-                left.completeExceptionally(new NotDoneException("The client has not connected to any member yet, so no member was asked to leave."));
+                left.completeExceptionally(new NotDoneException(
+                        "The client has not connected to any member yet, so no member was asked to leave."));
                 return;
             }
             LeaveRequest request = new LeaveRequest(loop, transport, random, addresses, requests, peer, left);

@@ -36,7 +36,8 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection) {
     /** @throws IllegalArgumentException if the bytes are not an encoded outcome, or the codec rejects them */
     public static <R> CommandOutcome<R> decode(byte[] encoded, Codec<R> codec) {
         if (encoded.length == 0 || (encoded[0] != RESULT && encoded[0] != REJECTED)) {
-            throw new IllegalArgumentException("A command's result could not be decoded: its first byte is missing or unknown.");
+            throw new IllegalArgumentException(
+                    "A command's result could not be decoded: its first byte is missing or unknown.");
         }
         byte[] content = Arrays.copyOfRange(encoded, 1, encoded.length);
         return encoded[0] == RESULT

@@ -36,8 +36,8 @@ public record TlsOptions(
     public TlsOptions {
         if (!memberMark.startsWith("URI:") && !memberMark.startsWith("DNS:")) {
             throw new IllegalArgumentException(
-                    "The name that marks member certificates (memberMark) must be a subject alternative name of the form URI:… or DNS:…, not '" + memberMark
-                            + "'.");
+                    "The name that marks member certificates (memberMark) must be a subject alternative name of the form URI:… or DNS:…, not '"
+                            + memberMark + "'.");
         }
         if (expectedName != null) {
             expectedName = new Address(expectedName, 0).host();

@@ -51,7 +51,10 @@ final class RemoteCallerMutants {
             Mutant.of(
                     "leader-accepts-oversized-payload",
                     "Only the sender checks the size of a payload.",
-                    RAFT.edit("runtime/append/AppendAdmission", "payload.length > node.config().maxEntryBytes()", "false")),
+                    RAFT.edit(
+                            "runtime/append/AppendAdmission",
+                            "payload.length > node.config().maxEntryBytes()",
+                            "false")),
             Mutant.of(
                     "client-may-skip-commands",
                     "A client can submit the admin operation that skips a command.",

@@ -10,7 +10,7 @@ public enum ExitCode {
     USAGE(2, "invalid options or arguments"),
     UNKNOWN(3, "outcome unknown; the operation may have taken effect (at most once), or may still do so"),
     UNREACHABLE(4, "no member or no leader responded; retry"),
-    REMOVED(5, "the member was removed from its cluster, or the data directory belongs to a removed member"),
+    REMOVED(5, "the member learned that it was removed from its cluster; later starts with its data exit with 1"),
     STORAGE(6, "the member stopped because a write or fsync failed; fix the disk, then resume it"),
     DAMAGED(7, "the member stopped because data it needs is corrupt; resume it to repair the data");
 

@@ -42,7 +42,8 @@ public record Configuration(
         learners = learners.stream().sorted().toList();
         replicas = replicas.stream().sorted().toList();
         if (level < ProtocolLevel.LOWEST || level > ProtocolLevel.MAX) {
-            throw new IllegalArgumentException("The cluster configuration has the invalid protocol level " + level + ".");
+            throw new IllegalArgumentException(
+                    "The cluster configuration has the invalid protocol level " + level + ".");
         }
     }
 
@@ -204,9 +205,10 @@ public record Configuration(
             int format = Byte.toUnsignedInt(in.get());
             int level = format >= WITH_LEVEL ? Short.toUnsignedInt(in.getShort()) : ProtocolLevel.LOWEST;
             if (format < WITHOUT_REPLICAS || format > WITH_LEVEL) {
-                throw new IllegalArgumentException("The cluster configuration has format " + format + " and protocol level "
-                        + level + ", but this version supports only formats 1 to 3. It was written by a newer "
-                        + "version.");
+                throw new IllegalArgumentException(
+                        "The cluster configuration has format " + format + " and protocol level "
+                                + level + ", but this version supports only formats 1 to 3. It was written by a newer "
+                                + "version.");
             }
             Configuration configuration = new Configuration(
                     decodeServers(in),
@@ -215,7 +217,8 @@ public record Configuration(
                     format == WITHOUT_REPLICAS ? List.of() : decodeServers(in),
                     level);
             if (in.hasRemaining()) {
-                throw new IllegalArgumentException("The encoded cluster configuration has " + in.remaining() + " trailing bytes.");
+                throw new IllegalArgumentException(
+                        "The encoded cluster configuration has " + in.remaining() + " trailing bytes.");
             }
             if (!Arrays.equals(configuration.encode(), encoded)) {
                 throw new IllegalArgumentException(
@@ -223,7 +226,8 @@ public record Configuration(
             }
             return configuration;
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("The encoded cluster configuration is truncated after " + encoded.length + " bytes.", e);
+            throw new IllegalArgumentException(
+                    "The encoded cluster configuration is truncated after " + encoded.length + " bytes.", e);
         }
     }
 
@@ -254,7 +258,8 @@ public record Configuration(
                     .decode(ByteBuffer.wrap(utf8))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("The encoded cluster configuration has a member address that is not valid UTF-8.", e);
+            throw new IllegalArgumentException(
+                    "The encoded cluster configuration has a member address that is not valid UTF-8.", e);
         }
     }
 

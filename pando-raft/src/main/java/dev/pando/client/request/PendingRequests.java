@@ -253,8 +253,7 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable
-        RaftException rejectionError(Refusal rejection) {
+        @Nullable RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NoLeaderException("The member rejected the request: " + rejection.detail())
                     : null;
@@ -320,8 +319,7 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable
-        RaftException rejectionError(Refusal rejection) {
+        @Nullable RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NotDoneException(
                             "The member rejected the read of state " + machine + ": " + rejection.detail())
@@ -387,8 +385,7 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable
-        RaftException rejectionError(Refusal rejection) {
+        @Nullable RaftException rejectionError(Refusal rejection) {
             return state.onRejection(rejection, true);
         }
 

@@ -169,8 +169,8 @@ final class AppendAdmission {
         }
         for (byte[] payload : payloads) {
             if (payload.length > node.config().maxEntryBytes()) {
-                return "A payload has " + payload.length + " bytes; this cluster's limit is " + node.config().maxEntryBytes()
-                        + ".";
+                return "A payload has " + payload.length + " bytes; this cluster's limit is "
+                        + node.config().maxEntryBytes() + ".";
             }
         }
         return null;

@@ -85,7 +85,8 @@ public final class CommittedCommands {
             return () -> command.completeWith(cached);
         }
         RaftException lost = new OutcomeUnknownException(
-                "The command was applied exactly once, so do not retry it. Its result is unknown, because a" + " snapshot has replaced its entry.");
+                "The command was applied exactly once, so do not retry it. Its result is unknown, because a"
+                        + " snapshot has replaced its entry.");
         return () -> command.fail(lost);
     }
 

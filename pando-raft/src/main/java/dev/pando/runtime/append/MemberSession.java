@@ -240,7 +240,8 @@ public final class MemberSession {
             return () -> append.complete(where);
         }
         RaftException unknown = new OutcomeUnknownException(
-                "The append was committed exactly once, so do not retry it. Its index is unknown, because a" + " snapshot has replaced its entry.");
+                "The append was committed exactly once, so do not retry it. Its index is unknown, because a"
+                        + " snapshot has replaced its entry.");
         return () -> append.fail(unknown);
     }
 

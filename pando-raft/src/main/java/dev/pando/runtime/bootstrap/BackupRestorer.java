@@ -71,7 +71,8 @@ public final class BackupRestorer {
                 batch = readBatch(reader);
             }
         }
-        store.write(List.of(new Ready.Persist(null, 0, List.of(singleMemberEntry(term, identity)), summary.lastIndex())));
+        store.write(
+                List.of(new Ready.Persist(null, 0, List.of(singleMemberEntry(term, identity)), summary.lastIndex())));
         directory.save(identity.withState(Identity.State.ESTABLISHED));
     }
 

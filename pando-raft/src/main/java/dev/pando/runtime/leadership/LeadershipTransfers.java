@@ -64,14 +64,16 @@ public final class LeadershipTransfers {
     public void handle(Packet.Transfer request, Consumer<Packet> reply) {
         MemberId leader = node.core().leader();
         if (leader == null) {
-            reply.accept(new Packet.Refused(request.requestId(), node.rejections().noLeader()));
+            reply.accept(
+                    new Packet.Refused(request.requestId(), node.rejections().noLeader()));
         } else if (pending.size() == MAX_PENDING) {
             reply.accept(rejected(
                     request, Packet.Refusal.Code.BUSY, "Too many leadership transfers are pending. Retry later."));
         } else if (node.isLeader()) {
             begin(request, reply);
         } else if (request.forwarded()) {
-            reply.accept(new Packet.Refused(request.requestId(), node.rejections().notLeader()));
+            reply.accept(
+                    new Packet.Refused(request.requestId(), node.rejections().notLeader()));
         } else {
             forward(request, reply, leader);
         }
@@ -102,14 +104,16 @@ public final class LeadershipTransfers {
     private void forward(Packet.Transfer request, Consumer<Packet> reply, MemberId leader) {
         long id = node.nextRequestId();
         if (!node.sendToLeader(new Packet.Transfer(id, request.target(), true))) {
-            reply.accept(new Packet.Refused(request.requestId(), node.rejections().noLeader()));
+            reply.accept(
+                    new Packet.Refused(request.requestId(), node.rejections().noLeader()));
             return;
         }
         add(request, reply, leader, DEADLINE_ELECTION_TIMEOUTS + 1).forwardedId = id;
     }
 
     private Pending add(Packet.Transfer request, Consumer<Packet> reply, MemberId formerLeader, int electionTimeouts) {
-        long deadlineTick = currentTick + (long) electionTimeouts * node.config().electionTicks();
+        long deadlineTick =
+                currentTick + (long) electionTimeouts * node.config().electionTicks();
         Pending added = new Pending(request, reply, formerLeader, node.term(), deadlineTick);
         pending.add(added);
         return added;
@@ -200,7 +204,8 @@ public final class LeadershipTransfers {
         return rejected(
                 request,
                 Packet.Refusal.Code.INVALID,
-                "Member " + target.brief() + " did not take over within " + node.config().electionTimeoutMs() + " ms; member "
+                "Member " + target.brief() + " did not take over within "
+                        + node.config().electionTimeoutMs() + " ms; member "
                         + node.self().brief() + " is still the leader.");
     }
 

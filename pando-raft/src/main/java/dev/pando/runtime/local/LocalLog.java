@@ -192,7 +192,8 @@ public final class LocalLog implements Log {
             try {
                 if (!limiter.await(held(bytes), deadlineNanos)) {
                     throw new NotDoneException(
-                            "Timed out because too many appends were pending; the payload was not appended. Retrying is" + " safe.");
+                            "Timed out because too many appends were pending; the payload was not appended. Retrying is"
+                                    + " safe.");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

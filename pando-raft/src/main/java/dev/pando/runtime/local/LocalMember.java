@@ -194,8 +194,7 @@ public final class LocalMember implements Member {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable
-    EntryTooLargeException checkSize(int bytes) {
+    @Nullable EntryTooLargeException checkSize(int bytes) {
         return bytes <= node.config().maxEntryBytes()
                 ? null
                 : new EntryTooLargeException("A payload is " + bytes
@@ -371,7 +370,11 @@ public final class LocalMember implements Member {
             await(leaveAsync(), 2L * node.config().electionTimeoutMs(), "Leaving the cluster timed out.");
         } catch (RaftException e) {
             // The cluster is unreachable, or this is its last member and there is nothing to leave.
-            node.log().info("This ephemeral member could not leave its cluster before closing. If other members are" + " running, remove it through one of them. Cause: {}", e.getMessage());
+            node.log()
+                    .info(
+                            "This ephemeral member could not leave its cluster before closing. If other members are"
+                                    + " running, remove it through one of them. Cause: {}",
+                            e.getMessage());
         }
     }
 

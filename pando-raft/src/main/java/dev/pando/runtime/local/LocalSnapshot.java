@@ -45,7 +45,10 @@ final class LocalSnapshot implements Snapshot {
         if (e instanceof CorruptLogException corruption) {
             onCorruption.accept(corruption);
         }
-        return new StorageFailedException("This member's snapshot can't be read: " + e.getMessage() + " Open it again after the member has repaired it, or read it from another member.", e);
+        return new StorageFailedException(
+                "This member's snapshot can't be read: " + e.getMessage()
+                        + " Open it again after the member has repaired it, or read it from another member.",
+                e);
     }
 
     @Override

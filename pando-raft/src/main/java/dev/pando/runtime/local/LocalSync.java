@@ -133,7 +133,10 @@ public final class LocalSync implements Sync {
                     forget(batch);
                 });
             } else {
-                node.loop().schedule(node.config().electionTimeoutNanos() / 20, () -> requestReadIndex(batch, leaseSuffices));
+                node.loop()
+                        .schedule(
+                                node.config().electionTimeoutNanos() / 20,
+                                () -> requestReadIndex(batch, leaseSuffices));
             }
         });
     }

@@ -79,7 +79,8 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
             synchronized (this) {
                 if (n <= 0) {
                     ending = true;
-                    failure = new IllegalArgumentException("A subscriber must request at least 1 entry, not " + n + ".");
+                    failure =
+                            new IllegalArgumentException("A subscriber must request at least 1 entry, not " + n + ".");
                 } else {
                     demand = demand + n < 0 ? Long.MAX_VALUE : demand + n;
                 }

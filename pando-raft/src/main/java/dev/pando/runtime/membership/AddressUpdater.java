@@ -58,7 +58,8 @@ public final class AddressUpdater {
     private void onResponse(Packet response) {
         isRequestInFlight = false;
         boolean isRejected = response instanceof Packet.Refused refused && isRejection(refused.refusal());
-        backoffTicks = isRejected ? node.config().electionTicks() : node.config().electionTicks() / 4;
+        backoffTicks =
+                isRejected ? node.config().electionTicks() : node.config().electionTicks() / 4;
     }
 
     /** Returns whether the update was rejected, as opposed to no leader being available. Logs each new reason once. */

@@ -128,7 +128,8 @@ final class JoinProcedure {
             // This node is not a member yet, but its options must already match the cluster's.
             connection = dialer.connect(address, dialer.hello(null, null), this);
             timeout = node.loop()
-                    .schedule(node.config().electionTimeoutNanos() * 10, () -> fail("The join request timed out.", null));
+                    .schedule(
+                            node.config().electionTimeoutNanos() * 10, () -> fail("The join request timed out.", null));
         }
 
         void stop() {

@@ -155,7 +155,11 @@ public final class MembershipLifecycle {
             return inProgress.future();
         }
         LeaveProcedure procedure = new LeaveProcedure(
-                node, this, memberSession, leaderRequests, resources.config().joinTimeoutMs() / node.config().core().tickMs());
+                node,
+                this,
+                memberSession,
+                leaderRequests,
+                resources.config().joinTimeoutMs() / node.config().core().tickMs());
         leaving = procedure;
         hasAskedToLeave = false;
         memberSession.rejectAppends("The member is leaving its cluster.");

@@ -94,7 +94,10 @@ public final class UnresponsiveMemberRemover {
                 continue;
             }
             if (timeoutTicks > 0 && follower.silentTicks() >= timeoutTicks) {
-                return new Removal(id, "has not responded for " + timeoutTicks * node.config().core().tickMs() + " ms");
+                return new Removal(
+                        id,
+                        "has not responded for "
+                                + timeoutTicks * node.config().core().tickMs() + " ms");
             }
             Progress learner = learners.get(id);
             boolean isBehind = follower.matchIndex() < node.core().lastIndex();

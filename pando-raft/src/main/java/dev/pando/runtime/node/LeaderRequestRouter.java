@@ -124,7 +124,8 @@ public final class LeaderRequestRouter implements LeaderRequests {
 
     private ReadIndexBatcher newReadBatcher(boolean leaseSuffices) {
         return new ReadIndexBatcher(
-                response -> requestReadIndex(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), response),
+                response ->
+                        requestReadIndex(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), response),
                 node.config().electionTicks() / 2);
     }
 
@@ -233,7 +234,8 @@ public final class LeaderRequestRouter implements LeaderRequests {
             int electionTimeouts,
             Predicate<Packet> sender) {
         long id = node.nextRequestId();
-        long deadlineTick = currentTick + (long) electionTimeouts * node.config().electionTicks();
+        long deadlineTick =
+                currentTick + (long) electionTimeouts * node.config().electionTicks();
         Packet packet = request.apply(id);
         forwarded.put(id, new Forwarded(packet, response -> reply.accept(withId(response, requestId)), deadlineTick));
         if (!sender.test(packet)) {

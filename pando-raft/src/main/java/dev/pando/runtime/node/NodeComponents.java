@@ -1,11 +1,8 @@
 package dev.pando.runtime.node;
 
-import dev.pando.runtime.append.CommittedCommands;
-import java.util.List;
-import dev.pando.transport.Connection;
-import dev.pando.transport.ConnectionHandler;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.append.AppendRouter;
+import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
@@ -32,7 +29,10 @@ import dev.pando.runtime.snapshot.SnapshotInstaller;
 import dev.pando.runtime.snapshot.SnapshotRouter;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.storage.LogStore;
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,8 +92,20 @@ public final class NodeComponents {
                 pipeline::persisted,
                 node::send,
                 node::storageFailed);
-        peers = new PeerConnections(node, incarnations, resources.hints(), resources::backoff, this::connect, this::committedLevel, node::step, this::onResponse, member -> {
- if (member.equals(node.core().leader())) { leaderReachable(); } });
+        peers = new PeerConnections(
+                node,
+                incarnations,
+                resources.hints(),
+                resources::backoff,
+                this::connect,
+                this::committedLevel,
+                node::step,
+                this::onResponse,
+                member -> {
+                    if (member.equals(node.core().leader())) {
+                        leaderReachable();
+                    }
+                });
         level = new ProtocolLevelManager(node, peers, config.highestLevel());
         dialer = new PeerDialer(node, resources, level);
         repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);
@@ -106,7 +118,14 @@ public final class NodeComponents {
                 repairCoordinator::found);
         priorityMonitor = new LeaderPriorityMonitor(node, peers);
         stalledLeader = new StalledLeaderMonitor(node);
-        memberSession = new MemberSession(loops.node, loops.callbacks, resources.environment()::random, config.electionTicks(), this::openOwnSession, this::appendOwn, this::awaitResults);
+        memberSession = new MemberSession(
+                loops.node,
+                loops.callbacks,
+                resources.environment()::random,
+                config.electionTicks(),
+                this::openOwnSession,
+                this::appendOwn,
+                this::awaitResults);
         requests = new LeaderRequestRouter(node, this);
         configChanges = new ConfigChangeQueue(node, level, incarnations, dialer);
         unresponsiveMembers = new UnresponsiveMemberRemover(

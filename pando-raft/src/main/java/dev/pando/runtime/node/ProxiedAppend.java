@@ -192,8 +192,8 @@ public final class ProxiedAppend {
                 Arrays.stream(outcomes).anyMatch(outcome -> outcome instanceof byte[] encoded && encoded.length == 0);
         if (isLost) {
             fail(new OutcomeUnknownException(
-                    "The command was applied exactly once, so do not retry it. Its result is no longer" + " cached or is too"
-                            + " large to return."));
+                    "The command was applied exactly once, so do not retry it. Its result is no longer"
+                            + " cached or is too" + " large to return."));
         } else {
             result.complete(Arrays.stream(outcomes).map(Objects::requireNonNull).toList());
         }

@@ -65,8 +65,8 @@ public final class SessionProxy implements Connection {
     /** @param callbacks the event loop on which futures complete */
     public SessionProxy(RaftNode node, EventLoop callbacks, LongSupplier random, long timeoutMs) {
         this.node = node;
-        this.connection =
-                new ClientConnection(this, (known, id) -> node.components().appends.detach(id, known));
+        this.connection = new ClientConnection(
+                this, (known, id) -> node.components().appends.detach(id, known));
         this.loop = node.loop();
         this.callbacks = callbacks;
         this.random = random;
@@ -161,7 +161,9 @@ public final class SessionProxy implements Connection {
     }
 
     private void sendToNode(Packet packet) {
-        node.components().packetRouter.received(connection, RemotePrincipal.CLIENT, node.group(), connection.fromClient(packet));
+        node.components()
+                .packetRouter
+                .received(connection, RemotePrincipal.CLIENT, node.group(), connection.fromClient(packet));
     }
 
     private void fail(ProxiedAppend append, RaftException cause) {

@@ -226,14 +226,13 @@ final class PeerConnection implements ConnectionHandler {
     /** Logs a failed attempt, at growing intervals. Failures at hinted addresses are expected and not logged. */
     private void logFailure(CloseReason reason) {
         if (dialledAddress.equals(server.address()) && throttle.isDue()) {
-            node.log()
-                    .log(
-                            needsOperator(reason) ? Level.WARN : Level.INFO,
-                            null,
-                            "No connection to member {} at {}: {}",
-                            server.id().brief(),
-                            server.address(),
-                            reason.detail());
+            node.log().log(
+                    needsOperator(reason) ? Level.WARN : Level.INFO,
+                    null,
+                    "No connection to member {} at {}: {}",
+                    server.id().brief(),
+                    server.address(),
+                    reason.detail());
         }
     }
 

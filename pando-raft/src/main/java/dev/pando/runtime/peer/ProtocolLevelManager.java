@@ -54,8 +54,9 @@ public final class ProtocolLevelManager {
         current = node.configuration().level();
         committed = node.core().committedConfiguration().configuration().level();
         if (current > highest) { // unexpected: peers neither admit nor send to a member below the level
-            node.fail(new InvalidDataException("The cluster is at protocol level " + current
-                    + ", but this member supports only level " + highest + ". Run a newer version of Pando, and raise or unset maxProtocolLevel."));
+            node.fail(new InvalidDataException(
+                    "The cluster is at protocol level " + current + ", but this member supports only level " + highest
+                            + ". Run a newer version of Pando, and raise or unset maxProtocolLevel."));
         } else {
             peers.closeBelow(current, committed);
         }

@@ -1,10 +1,9 @@
 package dev.pando.runtime.repair;
 
-import dev.pando.runtime.context.NodeConfig;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
+import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;

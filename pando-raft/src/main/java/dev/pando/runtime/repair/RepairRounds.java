@@ -54,8 +54,7 @@ final class RepairRounds {
     }
 
     /** Returns the next member to try, or null at the end of the round. */
-    @Nullable
-    Server nextPeer() {
+    @Nullable Server nextPeer() {
         return remaining.poll();
     }
 

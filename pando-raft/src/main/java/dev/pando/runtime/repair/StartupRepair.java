@@ -127,7 +127,8 @@ public final class StartupRepair {
 
     /** Aborts the repair. Entries that are already repaired are kept. Called by any thread. */
     public void close() {
-        loop.execute(() -> end(new InvalidDataException("The log repair was stopped before it finished. Start the member again to continue it.")));
+        loop.execute(() -> end(new InvalidDataException(
+                "The log repair was stopped before it finished. Start the member again to continue it.")));
     }
 
     private void end(@Nullable Throwable cause) {

@@ -277,7 +277,8 @@ final class SnapshotServer {
     }
 
     private void renew(Transfer transfer) {
-        transfer.expiryTick = ticks + (long) IDLE_ELECTION_TIMEOUTS * node.config().electionTicks();
+        transfer.expiryTick =
+                ticks + (long) IDLE_ELECTION_TIMEOUTS * node.config().electionTicks();
     }
 
     private static Packet rejection(long requestId, String detail) {

@@ -251,12 +251,11 @@ public final class SnapshotScheduler {
         if (failure instanceof IOException storage && !(failure instanceof StorageFullException)) {
             node.loop().execute(() -> node.storageFailed(storage));
         } else {
-            node.log()
-                    .log(
-                            Level.WARN,
-                            failure,
-                            "Failed to take a snapshot of the state machines; will retry later: {}",
-                            failure.toString());
+            node.log().log(
+                    Level.WARN,
+                    failure,
+                    "Failed to take a snapshot of the state machines; will retry later: {}",
+                    failure.toString());
         }
     }
 }

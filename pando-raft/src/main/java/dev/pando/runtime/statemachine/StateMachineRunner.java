@@ -76,8 +76,11 @@ public final class StateMachineRunner implements CommandResultSource {
                 .execute(() -> toClient.accept(session, packet)));
         this.reader = new MachineReader(resources, machines, halts, indexWaiters);
         this.snapshots = new SnapshotScheduler(node, resources, compactor, machines, halts);
-        this.dispatcher = new EntryDispatcher(loop, resources.store(), corruption::found, failure -> node.log()
-                .log(Level.WARN, failure, "Failed to deliver entries to the state machines."));
+        this.dispatcher = new EntryDispatcher(
+                loop,
+                resources.store(),
+                corruption::found,
+                failure -> node.log().log(Level.WARN, failure, "Failed to deliver entries to the state machines."));
     }
 
     /** Starts loading the state machines, when the member starts. */

@@ -119,8 +119,7 @@ final class DivergenceFinder {
      *
      * @param lowest the lowest index to consider
      */
-    @Nullable
-    LogEnd lastCommon(int at, CorruptRange.LostFrames range, OtherLog other, long lowest) throws IOException {
+    @Nullable LogEnd lastCommon(int at, CorruptRange.LostFrames range, OtherLog other, long lowest) throws IOException {
         return SegmentPatcher.lastCommon(
                 Math.min(Math.max(range.before().index(), lowest), other.lastIndex()),
                 Math.max(other.firstIndex() - 1, lowest),
