@@ -12,7 +12,7 @@ final class MemberState extends ByValue {
     final long group;
     final MemberId self;
     final SeededRandom random;
-    final Ballot ballot;
+    final TermAndVote ballot;
     final RaftLog log;
     final ElectionTimer timer;
     final Outbox outbox;
@@ -38,7 +38,7 @@ final class MemberState extends ByValue {
         this.group = group;
         this.self = self;
         random = new SeededRandom(randomSeed);
-        ballot = new Ballot(hardState);
+        ballot = new TermAndVote(hardState);
         log = new RaftLog(options, stored);
         timer = new ElectionTimer(options.electionTicks(), random);
         outbox = new Outbox();

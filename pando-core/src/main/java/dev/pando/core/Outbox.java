@@ -24,7 +24,7 @@ final class Outbox extends ByValue {
     }
 
     /** Sends a message of the current term: immediately if term and vote are durable, otherwise once they are. */
-    void send(Ballot ballot, Message message) {
+    void send(TermAndVote ballot, Message message) {
         (ballot.isDurable() ? messages : messagesAfterPersist).add(message);
     }
 

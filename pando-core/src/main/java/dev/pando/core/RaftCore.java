@@ -37,7 +37,7 @@ public final class RaftCore {
     private final Commitment commitment;
     private final Reads reads;
     private final Membership membership;
-    private final Transfers transfers;
+    private final LeadershipTransfer transfers;
 
     /**
      * Starts as a follower (§3.3) from the state recovered from disk.
@@ -65,7 +65,7 @@ public final class RaftCore {
         commitment = new Commitment(state);
         reads = new Reads(state, commitment);
         membership = new Membership(state, elections, appending, commitment);
-        transfers = new Transfers(state);
+        transfers = new LeadershipTransfer(state);
     }
 
     /** Returns an independent copy in the same state. */

@@ -9,7 +9,7 @@ import dev.pando.admin.AdminOperation;
 import dev.pando.client.append.AppendCompleter;
 import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppender;
-import dev.pando.client.append.PendingLimiter;
+import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.LeaveRequest;
@@ -47,7 +47,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     private final Transport transport;
     private final RandomGenerator random;
     private final KnownAddresses addresses;
-    private final PendingLimiter limiter;
+    private final ClientAppendLimiter limiter;
 
     // Accessed only on the loop.
     private final FailoverConnection connection;
@@ -77,7 +77,7 @@ final class ClientEngine implements FailoverConnection.Owner {
             RandomGenerator random,
             Executor callbacks,
             KnownAddresses addresses,
-            PendingLimiter limiter,
+            ClientAppendLimiter limiter,
             long sessionTtlMs) {
         this.loop = loop;
         this.transport = transport;

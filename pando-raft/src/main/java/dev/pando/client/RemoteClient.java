@@ -19,7 +19,7 @@ import dev.pando.admin.AdminOperation;
 import dev.pando.backup.BackupWriter;
 import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientCommand;
-import dev.pando.client.append.PendingLimiter;
+import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -69,7 +69,7 @@ public final class RemoteClient implements PandoClient {
     private final KnownAddresses addresses;
     private final ThreadEventLoop loop;
     private final CallbackThread callbacks;
-    private final PendingLimiter limiter = new PendingLimiter(MAX_PENDING, MAX_PENDING_BYTES);
+    private final ClientAppendLimiter limiter = new ClientAppendLimiter(MAX_PENDING, MAX_PENDING_BYTES);
     private final ClientEngine engine;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 

@@ -6,7 +6,7 @@ import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientCommand;
-import dev.pando.client.append.PendingLimiter;
+import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.internal.EventLoop;
 import dev.pando.transport.Transport;
@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
  * the clock, so the simulator can run a whole client.
  */
 public final class ThreadlessClient {
-    private final PendingLimiter limiter = new PendingLimiter(Integer.MAX_VALUE, Long.MAX_VALUE);
+    private final ClientAppendLimiter limiter = new ClientAppendLimiter(Integer.MAX_VALUE, Long.MAX_VALUE);
     private final ClientEngine engine;
 
     /**

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.pando.Appended;
 import dev.pando.client.append.ClientAppend;
-import dev.pando.client.append.PendingLimiter;
+import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.transport.Transport;
@@ -38,7 +38,7 @@ final class ClientWorld {
     final FakeMember a;
     final FakeMember b;
     final FakeMember c;
-    final PendingLimiter room = new PendingLimiter(1 << 20, 1L << 40);
+    final ClientAppendLimiter room = new ClientAppendLimiter(1 << 20, 1L << 40);
 
     private final Map<FakeMember, MemoryTransport> transports = new LinkedHashMap<>();
     private int members;

@@ -19,7 +19,7 @@ final class ElectionMutants {
             Mutant.of(
                     "s12-earlier-write-makes-the-vote-durable",
                     "When any write of term and vote has finished, the latest vote is taken for durable.",
-                    CORE.edit("Ballot", "durable = state;", "durable = current;")),
+                    CORE.edit("TermAndVote", "durable = state;", "durable = current;")),
             Mutant.of(
                     "s12-pre-vote-clears-the-vote",
                     "Whoever asks for pre-votes forgets the vote that it gave in its term.",
@@ -27,7 +27,7 @@ final class ElectionMutants {
                             CandidateState candidate = roles.becomePreCandidate();
                             state.ballot.forgetVote();
                             """),
-                    CORE.edit("Ballot", "boolean hasChanged() {", """
+                    CORE.edit("TermAndVote", "boolean hasChanged() {", """
                             void forgetVote() {
                                 current = new HardState(current.term(), null);
                             }

@@ -110,14 +110,14 @@ final class SnapshotMutants {
                     "l10-transfer-starts-over",
                     "What came of a snapshot before a crash is fetched again.",
                     STORAGE.edit(
-                            "snapshot/TransferManager",
+                            "snapshot/SnapshotTransfers",
                             "IncomingSnapshot.resume(disk, directory.folder, directory.group, snapshot, syncBytes, notices);",
                             "null;")),
             Mutant.of(
                     "l10-who-has-no-snapshot-is-asked-again",
                     "Who was named, and has no snapshot, is asked for it again at each heartbeat, instead of the leader.",
                     RAFT.edit(
-                            "runtime/snapshot/SnapshotSourceSelector",
+                            "runtime/snapshot/SnapshotSourceFailover",
                             "failedFollower = source.equals(leader) ? null : source;",
                             "failedFollower = null;"),
                     RAFT.edit(

@@ -103,7 +103,7 @@ class ConfigurationTest {
         byte[] longer = Arrays.copyOf(whole, whole.length + 3);
         assertThatThrownBy(() -> Configuration.decode(longer))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("The configuration has 3 trailing bytes.");
+                .hasMessage("The encoded cluster configuration has 3 trailing bytes.");
     }
 
     @Test

@@ -12,11 +12,11 @@ import java.util.concurrent.Executor;
  * Called on the client's event loop.
  */
 public final class AppendCompleter {
-    private final PendingLimiter limiter;
+    private final ClientAppendLimiter limiter;
     private final Executor callbacks;
     private List<Runnable> batch = new ArrayList<>();
 
-    public AppendCompleter(PendingLimiter limiter, Executor callbacks) {
+    public AppendCompleter(ClientAppendLimiter limiter, Executor callbacks) {
         this.limiter = limiter;
         this.callbacks = callbacks;
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches the snapshot that this member needs in chunks, with several requests in flight. Resumes an interrupted
- * transfer after a lost connection, a leader change or a crash. {@link SnapshotSourceSelector} chooses the member to
+ * transfer after a lost connection, a leader change or a crash. {@link SnapshotSourceFailover} chooses the member to
  * fetch from. Runs on the node's event loop; disk writes run on the snapshot loop.
  */
 final class SnapshotFetcher {
@@ -35,7 +35,7 @@ final class SnapshotFetcher {
     private final NodeContext node;
     private final SnapshotListener listener;
     private final NodeResources resources;
-    private final SnapshotSourceSelector sources = new SnapshotSourceSelector();
+    private final SnapshotSourceFailover sources = new SnapshotSourceFailover();
     private final DiskFullBackoff diskFull = DiskFullBackoff.exponential();
     private final LogThrottle logThrottle;
 

@@ -33,7 +33,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     private final SnapshotDirectory directory;
     private final Notices notices;
     private final CurrentSnapshot current = new CurrentSnapshot();
-    private final TransferManager transfers;
+    private final SnapshotTransfers transfers;
     private final SnapshotQuarantine quarantine;
 
     /** A corrupt snapshot, newer than the current one, that was found when the store was opened; null if none. */
@@ -44,7 +44,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     private FileSnapshotStore(SnapshotDirectory directory) throws IOException {
         this.directory = directory;
         this.notices = directory.options.notices();
-        this.transfers = new TransferManager(directory, current);
+        this.transfers = new SnapshotTransfers(directory, current);
         this.quarantine = new SnapshotQuarantine(directory, current, this::makeCurrent);
         @Nullable CorruptSnapshot newestCorrupt = null;
         List<SnapshotNames.Named> names = SnapshotDirectory.list(directory.disk, directory.folder);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The current term and vote (figure 3.1), and how much of that state is durable. Messages of a term are held back until
  * {@link #isDurable()}.
  */
-final class Ballot extends ByValue {
+final class TermAndVote extends ByValue {
     /** The latest term seen and the vote cast in it. The term never decreases; a vote never changes within its term. */
     private HardState current;
 
@@ -17,18 +17,18 @@ final class Ballot extends ByValue {
     /** The last state known to be durable. */
     private HardState durable;
 
-    Ballot(HardState recovered) {
+    TermAndVote(HardState recovered) {
         this(recovered, recovered, recovered);
     }
 
-    private Ballot(HardState current, HardState requested, HardState durable) {
+    private TermAndVote(HardState current, HardState requested, HardState durable) {
         this.current = current;
         this.requested = requested;
         this.durable = durable;
     }
 
-    Ballot copy() {
-        return new Ballot(current, requested, durable);
+    TermAndVote copy() {
+        return new TermAndVote(current, requested, durable);
     }
 
     long term() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Manages the one resumable transfer of a peer's snapshot, from the first chunk to installation. Thread-safe: its state
  * is guarded by the directory lock.
  */
-final class TransferManager {
+final class SnapshotTransfers {
     private final SnapshotDirectory directory;
     private final CurrentSnapshot current;
     private @Nullable IncomingSnapshot incoming;
@@ -24,7 +24,7 @@ final class TransferManager {
     /** The only handle that may write to {@link #incoming}. */
     private @Nullable Handle handle;
 
-    TransferManager(SnapshotDirectory directory, CurrentSnapshot current) {
+    SnapshotTransfers(SnapshotDirectory directory, CurrentSnapshot current) {
         this.directory = directory;
         this.current = current;
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Applies back-pressure by limiting the count and bytes of pending payloads. Callers wait in arrival order, so small
  * payloads cannot starve a large one. A payload of any size is admitted when nothing else is pending. Thread-safe.
  */
-public final class PendingLimiter {
+public final class ClientAppendLimiter {
     private final int maxCount;
     private final long maxBytes;
 
@@ -24,7 +24,7 @@ public final class PendingLimiter {
     private long bytes;
     private boolean closed;
 
-    public PendingLimiter(int maxCount, long maxBytes) {
+    public ClientAppendLimiter(int maxCount, long maxBytes) {
         this.maxCount = maxCount;
         this.maxBytes = maxBytes;
     }

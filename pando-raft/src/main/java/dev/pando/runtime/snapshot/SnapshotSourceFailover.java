@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * the leader. Each member serves its own file, so a partial copy can only be completed from the same member. A member
  * that has sent part of a snapshot therefore stays the source until it is abandoned. Runs on the node's event loop.
  */
-final class SnapshotSourceSelector {
+final class SnapshotSourceFailover {
     /** The follower that failed to serve a snapshot, and that the leader replaces as the source; null if none. */
     private @Nullable MemberId failedFollower;
 

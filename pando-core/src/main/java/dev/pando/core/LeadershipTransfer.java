@@ -6,10 +6,10 @@ import dev.pando.core.message.Message;
 import org.jspecify.annotations.Nullable;
 
 /** Handles leadership transfer (§3.10). */
-final class Transfers {
+final class LeadershipTransfer {
     private final MemberState state;
 
-    Transfers(MemberState state) {
+    LeadershipTransfer(MemberState state) {
         this.state = state;
     }
 

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
-class PendingLimiterTest {
-    private final PendingLimiter room = new PendingLimiter(3, 100);
+class ClientAppendLimiterTest {
+    private final ClientAppendLimiter room = new ClientAppendLimiter(3, 100);
 
     @Test
     void whatFitsGetsInAtOnce() throws Exception {
