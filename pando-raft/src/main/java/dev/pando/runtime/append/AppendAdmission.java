@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Decides on the leader which appends and sessions enter the log, and drops duplicates (§6.3). Runs on the node's loop.
  *
  * <p>Session ids are visible to every reader of the log, and a member treats all entries of its session as its own. So
- * the leader accepts entries for a member's session only from that member, never from clients or on their behalf.
- * Clients use secret numbers instead: see {@code ClientConnection}.
+ * the leader accepts entries for a member's session only from that member, never from clients or on their behalf. A
+ * client cannot take over another client's session either: it must present a secret number, of which the log holds only
+ * a digest (see {@code ClientConnection}).
  *
  * <p>A leader accepts appends only after it has applied an entry of its own term. From then on, {@link #latestSessions}
  * is the exact session table at the end of its log (see {@link SessionTable}). Appends that arrive earlier, or during a

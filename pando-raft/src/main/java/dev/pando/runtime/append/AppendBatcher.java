@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches the appends of this member's callers until the node takes them together. Thread-safe.
+ * Batches the appends that the application makes through this member. Any thread adds appends; the node's loop takes
+ * the batches and proposes them.
  *
  * <p>A lone append is proposed immediately. Appends that arrive while a batch is in flight are proposed together once
  * it completes, so they share one message per follower and one fsync.

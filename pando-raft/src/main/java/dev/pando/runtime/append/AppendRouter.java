@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Routes appends to the leader's {@link AppendAdmission}. They come from this member's own session, from clients
- * connected here and, on the leader, from other members. A sender learns of success when its own member applies the
- * entry; only rejections travel back. Runs on the node's loop.
+ * connected to this member and, on the leader, from other members. A caller learns of success when the member that it
+ * used applies the entry; only rejections travel back. Runs on the node's loop.
  */
 public final class AppendRouter {
     private final NodeContext node;

@@ -9,9 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Committed commands of this member's callers that await their results. They are for one state machine, are consecutive
- * in their session and in the log, and are settled in that order. The node's loop creates the object; the state
- * machines' loop then owns it, and another loop runs the completions.
+ * A group of committed commands, submitted through this member, whose callers await the state machine's results. The
+ * commands are for one state machine, are consecutive in their session and in the log, and receive their results in
+ * that order. The node's loop creates the group, the state machine loop then owns it, and the callers' futures complete
+ * on the callback loop.
  */
 public final class CommittedCommands {
     private final long session;

@@ -24,9 +24,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of this member's local callers (§6.3). It numbers their payloads, sends them to the leader, retries them
- * whenever they may have been lost, and completes them when this member has applied them. Each start of the member has
- * a new session, opened on first use. Runs on the node's loop.
+ * The client session (§6.3) shared by all local callers: application code that appends through this member, in its
+ * process. It numbers their payloads, sends them to the leader, retries them whenever they may have been lost, and
+ * completes them when this member has applied them. Each start of the member has a new session, opened on first use.
+ * Runs on the node's loop.
  */
 public final class MemberSession {
     private static final int MAX_PACKET_BYTES = 512 << 10;
@@ -96,7 +97,6 @@ public final class MemberSession {
         return session;
     }
 
-    /** The batcher through which callers submit appends. */
     public AppendBatcher batcher() {
         return batcher;
     }
@@ -129,7 +129,6 @@ public final class MemberSession {
         rejectionMessage = why;
     }
 
-    /** Accepts appends again. */
     public void acceptAppends() {
         rejectionMessage = null;
     }

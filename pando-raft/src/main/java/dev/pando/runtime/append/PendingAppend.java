@@ -7,8 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
- * A local caller's append on its way into the log, and also the caller's future. It is the only object allocated per
- * entry; shared state lives elsewhere, so that it takes 32 bytes.
+ * An append that the application made through this member and that has not completed yet. It is also the caller's
+ * future: the calling thread creates it, and the node's loop sends it. It is the only object allocated per entry;
+ * shared state lives elsewhere, so that it takes 32 bytes.
  *
  * <p>However the append ends, it releases its bytes in {@link PendingBytesLimiter} exactly once, before the caller is
  * notified. A caller that appends again at once therefore finds the capacity free.

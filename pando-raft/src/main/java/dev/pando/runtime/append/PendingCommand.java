@@ -4,7 +4,7 @@ import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.internal.CommandOutcome;
 
-/** A local caller's command on its way into the log, and then to its state machine. */
+/** A {@link PendingAppend} of a state machine command. It completes with the command's result. */
 public final class PendingCommand<R> extends PendingAppend<R> {
     private final Target<?, R> target;
 

@@ -2,7 +2,7 @@ package dev.pando.runtime.append;
 
 import dev.pando.Appended;
 
-/** A local caller's raw append, which completes with its position in the log. */
+/** A {@link PendingAppend} of a payload that is for no state machine. It completes with its position in the log. */
 public final class PendingPayload extends PendingAppend<Appended> {
     private final PendingBytesLimiter limiter;
 

@@ -1,4 +1,4 @@
-/** Takes an append from its caller to a proposal, and the result back. */
+/** The write path: batches appends, routes them to the leader, drops duplicates and acknowledges them to callers. */
 @NullMarked
 package dev.pando.runtime.append;
 

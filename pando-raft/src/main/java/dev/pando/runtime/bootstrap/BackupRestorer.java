@@ -21,7 +21,7 @@ import java.util.List;
 
 /**
  * Restores a backup as the only member of a new cluster. The whole backup is verified before anything is written, and
- * the directory becomes usable only once the restore is complete.
+ * the directory becomes usable only once the restore is complete. Runs on the thread that starts the member.
  */
 public final class BackupRestorer {
     private static final int WRITE_BYTES = 1 << 20;

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who a starting member is: it creates a new identity, or checks that the stored one may still be used. Runs on
- * the thread that starts the member.
+ * Determines a starting member's identity (member id, cluster id and membership state): creates a new one, or checks
+ * that the stored one may still be used. Runs on the thread that starts the member.
  */
 final class IdentityResolver {
     private final Environment environment;

@@ -7,7 +7,7 @@ import java.io.IOException;
 
 /**
  * Resolves the address that a member binds and the address that it advertises. Without TLS, only loopback is allowed
- * unless the insecure option is set.
+ * unless the insecure option is set. Stateless.
  */
 final class ListenAddresses {
     private ListenAddresses() {}

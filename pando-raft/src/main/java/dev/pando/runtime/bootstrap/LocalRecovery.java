@@ -29,9 +29,11 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Turns a stopped member's data into a new single-member cluster. The cluster id is changed before the log. Otherwise a
- * crash could leave the member with the old id and a single-member configuration, and it could be elected alongside the
- * old cluster's leader.
+ * Turns a stopped member's data into a new single-member cluster, for when the old cluster has lost its quorum
+ * permanently. Runs on the caller's thread.
+ *
+ * <p>The cluster id is changed before the log. Otherwise a crash could leave the member with the old id and a
+ * single-member configuration, and it could be elected alongside the old cluster's leader.
  */
 public final class LocalRecovery implements Recovery {
     private static final int READ_BYTES = 1 << 20;

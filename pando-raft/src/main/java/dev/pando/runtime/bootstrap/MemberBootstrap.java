@@ -64,7 +64,8 @@ public final class MemberBootstrap {
      * A member that has started but may not be ready yet.
      *
      * @param member the member, which can be closed as usual
-     * @param ready completes when the member has become a voter or has resumed, depending on the intent
+     * @param ready completes when the member has become a voter or read replica, or has resumed, depending on the
+     *     intent
      */
     public record Started(LocalMember member, CompletableFuture<Void> ready) {}
 

@@ -27,7 +27,10 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Starts members with real threads, disk and network, and waits until they are ready. */
+/**
+ * Starts members with real threads, disk and network, and waits until they are ready. If a member's log is corrupt, it
+ * is first repaired from other members. Runs on the caller's thread.
+ */
 public final class MemberLauncher {
     /** How long to wait for a cancelled repair to stop. The wait is bounded because the disk may be stalled. */
     private static final long REPAIR_STOP_TIMEOUT_MS = 10_000;

@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
-/** Releases a stopped member's resources. The data directory is closed last, after all queued disk operations. */
+/**
+ * Releases a stopped member's resources. The data directory is closed last, after all queued disk operations. Called on
+ * the node's loop.
+ */
 record MemberShutdown(
         NodeResources resources,
         NodeComponents components,

@@ -2,12 +2,17 @@ package dev.pando.runtime.context;
 
 import java.io.IOException;
 
-/** Receives reports of stored data that could not be read, and has corrupt data repaired. */
+/**
+ * Receives reports that the stored log or snapshot could not be read, and starts a repair if the data is corrupt.
+ * Called on the node's loop, except for {@link #found}.
+ */
 public interface CorruptionListener {
-    /** The retry of a reader that does not wait for the repair. Such a report never stops the member. */
+    /** Passed as the retry by a reader that does not wait for the repair. Such a report never stops the member. */
     Runnable NO_RETRY = () -> {};
 
-    /** The retry of an application that received an exception, and waits until the repair ends or the member stops. */
+    /**
+     * Passed as the retry if the application got an exception and will retry until the repair ends or the member stops.
+     */
     Runnable APPLICATION_RETRIES = () -> {};
 
     /**

@@ -5,7 +5,7 @@ import dev.pando.storage.directory.DataDirectory;
 import java.io.IOException;
 import org.slf4j.event.Level;
 
-/** Closes a data directory on paths where a failure to close must not hide the original outcome. */
+/** Closes a data directory and only logs a failure, so that it cannot hide an earlier exception or result. */
 public final class DataDirectories {
     private DataDirectories() {}
 

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.slf4j.event.Level;
 
 /**
- * Keeps the member's identity on disk, saving it on the writer's loop whenever it changes. Called on the node's loop,
- * except for the accessors, which any thread may call.
+ * Keeps the member's identity (member id, cluster id, address and membership state) on disk, saving it on the writer
+ * loop whenever it changes. Called on the node's loop, except for the accessors, which any thread may call.
  */
 public final class IdentityStore {
     private final MemberLoops loops;

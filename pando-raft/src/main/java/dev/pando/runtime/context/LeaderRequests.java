@@ -4,11 +4,14 @@ import dev.pando.core.membership.Server;
 import dev.pando.transport.Packet;
 import java.util.function.Consumer;
 
-/** Processes requests that only the leader can answer: locally on the leader, otherwise by forwarding them. */
+/**
+ * Processes requests that only the leader can serve, such as ReadIndex and membership changes: locally on the leader,
+ * otherwise by forwarding them. Called on the node's loop.
+ */
 public interface LeaderRequests {
     /** Processes a request. The reply carries the request's id. */
     void handle(Packet request, Consumer<Packet> reply);
 
-    /** Sends a join request to another member, chosen by the turn, for when no leader can be reached directly. */
+    /** Sends a join request to the connected member that {@code turn} selects, for when the leader is unreachable. */
     void joinThroughAnyMember(Server server, int turn, Consumer<Packet> reply);
 }

@@ -44,7 +44,6 @@ public final class MachineRegistry {
         return machines.stream().anyMatch(spec -> spec.type().equals(type));
     }
 
-    /** Lists the names for a message. */
     public static String names(Stream<? extends MachineType<?, ?>> types) {
         String names = types.map(MachineType::name).collect(Collectors.joining(", "));
         return names.isEmpty() ? "none" : names;

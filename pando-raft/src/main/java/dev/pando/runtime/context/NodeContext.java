@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * event loop unless they say otherwise.
  */
 public interface NodeContext {
-    /** The node's event loop. Any thread. */
+    /** Any thread. */
     EventLoop loop();
 
-    /** The member's logger. Any thread. */
+    /** Any thread. */
     MemberLogger log();
 
     // Settings. Any thread.
@@ -63,7 +63,7 @@ public interface NodeContext {
     /** Whether so much is waiting to be written to disk that the node should accept no more entries. */
     boolean isFarBehind();
 
-    /** Whether the member is this leader, or has responded to it within the last election timeout. */
+    /** Whether the member is this one, or has responded to this leader within the last election timeout. */
     boolean isResponsive(MemberId member);
 
     boolean isStopped();

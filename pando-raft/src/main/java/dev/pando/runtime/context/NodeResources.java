@@ -11,11 +11,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a node is built from.
+ * The settings, threads and storage that a node is built from.
  *
  * @param incarnation identifies this run of the member's process
  * @param hints addresses to try for other members, besides those in the configuration
- * @param voting completes when the member is known to be a voter
+ * @param voting completes when the member is known to be a voter or a read replica
  */
 public record NodeResources(
         NodeConfig config,
@@ -28,7 +28,6 @@ public record NodeResources(
         List<String> hints,
         CompletableFuture<Void> voting) {
 
-    /** Creates a back-off for reconnecting. */
     public Backoff backoff() {
         Duration longest = Duration.ofMillis(config.options().electionTimeoutMs());
         return new Backoff(longest.dividedBy(20), longest, new SplittableRandom(environment.random()));

@@ -1,4 +1,4 @@
-/** What every component of a member needs from its node. */
+/** The interfaces, settings and resources that a node shares with its components. */
 @NullMarked
 package dev.pando.runtime.context;
 

@@ -17,7 +17,6 @@ import java.util.List;
  * <p>Called on the node's loop, except for {@link #begins} and {@link #wrote}.
  */
 public interface CoreObserver {
-    /** Observes nothing. */
     CoreObserver NONE = new CoreObserver() {};
 
     /** The core was created from the state that the store recovered. Called by the thread that starts the member. */

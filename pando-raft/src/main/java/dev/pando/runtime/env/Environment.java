@@ -8,7 +8,10 @@ import dev.pando.storage.LogOptions;
 import dev.pando.transport.Transport;
 import java.util.function.Consumer;
 
-/** Everything outside a member: threads, disk, network and randomness. The simulator derives all of it from a seed. */
+/**
+ * A member's access to the outside world: threads, disk, network and randomness. The simulator supplies an
+ * implementation that derives all of them from a seed.
+ */
 public interface Environment extends AutoCloseable {
 
     /**
@@ -38,7 +41,6 @@ public interface Environment extends AutoCloseable {
         return LogOptions.UNFILLED_FROM;
     }
 
-    /** The observer of the member's Raft core. */
     default CoreObserver observer() {
         return CoreObserver.NONE;
     }

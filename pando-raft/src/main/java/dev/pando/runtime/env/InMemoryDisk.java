@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The disk of an ephemeral member: its contents live as long as the member. Runs of zeros take no memory. */
+/**
+ * An in-memory disk for an ephemeral member, whose data is lost when it stops. Runs of zeros take no memory.
+ * Thread-safe.
+ */
 public final class InMemoryDisk implements Disk {
     // All guarded by this.
     private final TreeMap<Path, HeapFile> files = new TreeMap<>();

@@ -9,9 +9,9 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Writes a member's log lines to the logger {@code dev.pando.Member}. Each line ends with {@code member=… group=…
- * term=…}, whatever the logging format, so that the lines of several members can be told apart and compared.
- * Thread-safe.
+ * Writes a member's diagnostic messages to the SLF4J logger {@code dev.pando.Member}. Each line ends with
+ * {@code member=… group=… term=…}, whatever the logging format, so that the lines of several members can be told apart
+ * and compared. Thread-safe.
  *
  * <p>An error means that something has stopped, a warning needs an operator's attention, and the other lines record
  * cluster events.

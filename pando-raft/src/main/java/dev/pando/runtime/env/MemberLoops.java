@@ -8,7 +8,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
-/** The event loops of one member. */
+/**
+ * The event loops of one member. Any thread may submit tasks to them.
+ *
+ * <p>{@link #node} runs the Raft core, {@link #writer} writes the Raft log, {@link #reader} reads stored data,
+ * {@link #callbacks} completes futures and calls the application's listeners, {@link #preallocator} prepares log
+ * segment files, {@link #snapshots} writes and loads snapshots, and {@link #machines} runs the state machines.
+ */
 public final class MemberLoops {
     public final EventLoop node;
     public final EventLoop writer;
@@ -70,7 +76,6 @@ public final class MemberLoops {
         }
     }
 
-    /** Creates the exception that a member stops with when its disk has failed. */
     public static StorageFailedException storageFailed(IOException failure) {
         return new StorageFailedException(
                 "The member's storage failed, and the member has stopped: " + failure.getMessage()

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks leadership transfer requests (§3.10) from local callers, clients and forwarding members. The leader passes a
  * request to its Raft core; any other member forwards it one hop to the leader. A request completes when this member
- * observes a new term and leader, or when the leader responds. Unlike other forwarded requests, these survive a leader
- * change, because that is what they wait for. Runs on the node's event loop.
+ * observes a new term and leader, or when the leader responds. Unlike other forwarded requests, transfer requests are
+ * not rejected when the leader changes, because that change is what they wait for. Runs on the node's event loop.
  */
 public final class LeadershipTransfers {
     private static final int MAX_PENDING = 1000;
@@ -209,7 +209,6 @@ public final class LeadershipTransfers {
                         + node.self().brief() + " is still the leader.");
     }
 
-    /** Completes all pending requests when the member stops. */
     public void close() {
         List.copyOf(pending).forEach(transfer -> complete(transfer, reportedOutcome(transfer)));
     }

@@ -6,8 +6,8 @@ import dev.pando.runtime.context.NodeContext;
 
 /**
  * Transfers leadership away from a leader whose disk is stalled while the followers' disks make progress. Such a leader
- * would only delay its callers and accumulate unwritten entries in memory. The leader stays if the others can't commit
- * without it. Runs on the node's event loop.
+ * would only delay its callers and accumulate unwritten entries in memory. The leader stays if the followers can't
+ * commit without it. Runs on the node's event loop.
  */
 public final class StalledLeaderMonitor {
     private final NodeContext node;

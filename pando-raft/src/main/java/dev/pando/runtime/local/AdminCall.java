@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An admin operation requested by a local caller. It is sent to the leader and retried until it succeeds, fails
- * permanently or times out. Runs on the node's event loop; its future completes on the callback loop.
+ * A membership change or leadership transfer that the application requested through this member. It is sent to the
+ * leader and retried until it succeeds, fails permanently or times out. Runs on the node's event loop; its future
+ * completes on the callback loop.
  */
 final class AdminCall {
     private final NodeContext node;

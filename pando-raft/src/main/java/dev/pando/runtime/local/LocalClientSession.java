@@ -18,7 +18,10 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A client session served by a member in this process. */
+/**
+ * The {@link ClientSession} of a member in this process: the application appends through it on behalf of one of its own
+ * clients, and chooses the sequence numbers. Called by any thread.
+ */
 final class LocalClientSession implements ClientSession {
     private static final Pattern ID = Pattern.compile("([0-9a-f]{16})-([1-9][0-9]{0,17})");
 
@@ -26,11 +29,7 @@ final class LocalClientSession implements ClientSession {
     private final long session;
     private final long opened;
 
-    /**
-     * Creates a handle for a session.
-     *
-     * @param opened the index of the entry that opened the session
-     */
+    /** @param opened the index of the entry that opened the session */
     LocalClientSession(LocalMember member, long session, long opened) {
         this.member = member;
         this.session = session;

@@ -37,7 +37,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Log} of a member in this process. */
+/** The {@link Log} of a member in this process. Called by any thread. */
 public final class LocalLog implements Log {
     private static final int LISTENER_BYTES = 1 << 20;
 
@@ -111,7 +111,6 @@ public final class LocalLog implements Log {
         return submitAsync(new PendingPayload(limiter, payload));
     }
 
-    /** Returns the factory of pending commands for a state machine. */
     <C, R> PendingCommand.Target<C, R> target(MachineType<C, R> type) {
         return new PendingCommand.Target<>(type, limiter);
     }
@@ -351,7 +350,6 @@ public final class LocalLog implements Log {
         return new EntryPublisher(dispatcher, fromIndex, executor);
     }
 
-    /** Adapts a feed of entries to a listener's source. */
     private static final class FeedSource implements BufferedListener.Source {
         private EntryDispatcher.@Nullable Feed feed;
 

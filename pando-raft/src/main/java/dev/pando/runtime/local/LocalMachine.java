@@ -11,7 +11,7 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A handle for a state machine of a member in this process. */
+/** The {@link Machine} handle for a state machine of a member in this process. Called by any thread. */
 final class LocalMachine<C, R> implements Machine<C, R> {
     private final MachineType<C, R> type;
     private final PendingCommand.Target<C, R> target;

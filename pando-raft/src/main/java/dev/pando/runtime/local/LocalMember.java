@@ -44,7 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Member} in this process: the application's handle for a {@link RaftNode}. */
+/** The {@link Member} in this process: the application's handle for a {@link RaftNode}. Called by any thread. */
 public final class LocalMember implements Member {
     /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The application's read handle for a member's snapshot. */
+/** The application's read handle for a member's snapshot. Reads run on the calling thread. Not thread-safe. */
 final class LocalSnapshot implements Snapshot {
     private final SnapshotStore.Reader reader;
     private final Consumer<CorruptLogException> onCorruption;

@@ -23,7 +23,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Sync} of a member in this process: read barriers and waiting for applied indexes. */
+/**
+ * The {@link Sync} of a member in this process. It obtains read barriers (read indexes, §6.4) from the leader, and lets
+ * callers wait until the application has acknowledged an index as applied. Called by any thread.
+ */
 public final class LocalSync implements Sync {
     private final NodeContext node;
     private final LeaderRequests requests;
@@ -85,11 +88,7 @@ public final class LocalSync implements Sync {
         return barrierAsync(false);
     }
 
-    /**
-     * Requests a read barrier.
-     *
-     * @param leaseSuffices whether the leader may respond from its lease
-     */
+    /** @param leaseSuffices whether the leader may respond from its lease */
     CompletableFuture<Long> barrierAsync(boolean leaseSuffices) {
         CompletableFuture<Long> barrier = new CompletableFuture<>();
         boolean isFirst;
@@ -187,7 +186,6 @@ public final class LocalSync implements Sync {
         }
     }
 
-    /** Removes a waiter that has completed or was cancelled. */
     private void forget(long index, CompletableFuture<Void> future) {
         synchronized (lock) {
             List<CompletableFuture<Void>> same = awaiting.get(index);

@@ -10,9 +10,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Applies committed entries in order, each once. It takes them from the Raft core if they are in memory, and otherwise
- * from disk (after a start, or when the member has fallen behind). Runs on the node's loop; reads run on the reader's
- * loop.
+ * Passes committed entries to the node's components in order, each once. The node counts an entry as applied from then
+ * on; the application's state machines apply it later, on their own loop. Entries come from the Raft core if they are
+ * in memory, and otherwise from disk (after a start, or when the member has fallen behind). Runs on the node's loop;
+ * disk reads run on the reader loop.
  */
 public final class Applier {
     private static final int READ_BYTES = 1 << 20;

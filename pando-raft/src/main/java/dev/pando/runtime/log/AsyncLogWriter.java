@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>On a full disk, the failed write and all later ones wait. Terms and votes still go ahead: they need no new space,
  * and other members depend on them.
  *
- * <p>Runs on the node's loop; only {@link #write} runs on the writer's loop.
+ * <p>Runs on the node's loop; only the disk I/O runs on the writer loop.
  */
 public final class AsyncLogWriter {
     /** Bounds one write, so that an acknowledgement does not wait for a whole backlog. */
@@ -81,7 +81,7 @@ public final class AsyncLogWriter {
             return new Work(persist, persist == null ? null : persist.hardState(), messages, bytes);
         }
 
-        /** Returns the remaining work after the term and vote are durable and their messages are sent. */
+        /** Returns the work that remains after the term and vote are durable and their messages are sent. */
         Work withoutVote() {
             return new Work(persist == null ? null : ofLog(persist), hardState, List.of(), bytes);
         }

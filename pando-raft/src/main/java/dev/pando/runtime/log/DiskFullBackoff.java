@@ -34,7 +34,6 @@ public final class DiskFullBackoff {
         return new DiskFullBackoff(32 * FIRST_BACKOFF_NANOS);
     }
 
-    /** Records a failure on a full disk. */
     public void recordFailure(StorageFullException cause, long nowNanos) {
         recordFailure(cause, 0, nowNanos);
     }
@@ -66,7 +65,6 @@ public final class DiskFullBackoff {
         return Math.max(1, writtenBytes);
     }
 
-    /** Records that the disk has space. */
     public void recordSpaceAvailable() {
         failure = null;
     }
@@ -85,7 +83,6 @@ public final class DiskFullBackoff {
         return failure;
     }
 
-    /** Whether a retry is due. */
     public boolean isRetryDue(long nowNanos) {
         return backoffNanos == 0 || nowNanos - retryAtNanos >= 0;
     }

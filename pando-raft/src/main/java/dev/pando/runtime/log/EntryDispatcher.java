@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers applied entries to listeners, each at its own pace: recent entries from memory, older ones from disk. It
- * runs on a different loop than the node, so that slow listeners and slow reads do not delay the node. Without
- * listeners it does no work.
+ * Delivers applied entries to listeners (the application, clients that tail the log, or the state machines), each at
+ * its own pace: recent entries from memory, older ones from disk. Runs on the callback loop or the state machine loop,
+ * so that slow listeners and slow reads do not delay the node. Without listeners it does no work.
  */
 public final class EntryDispatcher {
     private static final int RECENT_BYTES = 4 << 20;

@@ -9,7 +9,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes committed entries to reactive subscribers. Each starts at the same index and controls its own demand. */
+/**
+ * Publishes committed entries as a {@link Flow.Publisher}. Every subscriber starts at the same index, controls its own
+ * demand, and is signalled on the given executor.
+ */
 public final class EntryPublisher implements Flow.Publisher<Entry> {
     private static final int BUFFER_BYTES = 256 << 10;
 

@@ -43,7 +43,6 @@ final class RecentEntries {
         return taken;
     }
 
-    /** Evicts the entries before this index. */
     void dropBefore(long index) {
         while (size > 0 && firstIndex < index) {
             removeFirst();

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Streams the log to the clients that read it through this member. Runs on the node's loop. */
+/**
+ * Streams committed entries to clients connected to this member. Each such stream is called a tail. Runs on the node's
+ * loop.
+ */
 public final class TailServer {
     private static final int MAX_PACKET_BYTES = 512 << 10;
     private static final int MAX_PER_CONNECTION = 64;
@@ -136,7 +139,7 @@ public final class TailServer {
         }
     }
 
-    /** Sends entries to a client. Called on the delivery loop. */
+    /** Sends entries to a client. Called on the callback loop. */
     private final class ToConnection implements EntryDispatcher.Sink {
         private final Connection connection;
         private final long requestId;

@@ -1,4 +1,4 @@
-/** Persists entries and delivers the committed ones. */
+/** Writes the Raft log to disk, and delivers committed entries to their readers. */
 @NullMarked
 package dev.pando.runtime.log;
 

@@ -213,7 +213,6 @@ public final class ConfigChangeQueue {
         proceed();
     }
 
-    /** Returns whether the server is in the configuration with a different address. */
     private boolean hasMoved(Server server) {
         return node.configuration()
                 .server(server.id())

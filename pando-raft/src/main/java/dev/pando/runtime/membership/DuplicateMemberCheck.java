@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Checks that a member may start at an address other than the one that its cluster knows.
+ * Checks that a member may start although its address differs from the one in its latest configuration.
  *
  * <p>It first probes the previous address. If the same member is running there, this data directory is a copy, and two
- * processes voting under one id could elect two leaders. It then probes the addresses that were given for finding the
- * cluster. If a different cluster responds, the member was started with the wrong data directory.
+ * processes voting under one id could elect two leaders. It then probes the hints: the addresses of other members that
+ * this member was started with. If a different cluster responds, the member was started with the wrong data directory.
  *
  * <p>Runs on the node's event loop.
  */
@@ -34,8 +34,6 @@ public final class DuplicateMemberCheck {
     private int pendingHints;
 
     /**
-     * Creates a check; {@link #start} starts it.
-     *
      * @param address the member's previous address
      * @param hints addresses at which members of this cluster, and of no other, are expected
      */

@@ -63,7 +63,6 @@ final class JoinProcedure {
         tryFirst();
     }
 
-    /** Stops sending requests, because the member has joined or is closed. */
     void stop() {
         isStopped = true;
         if (attempt != null) {
@@ -113,7 +112,6 @@ final class JoinProcedure {
         tryNext();
     }
 
-    /** One join attempt at one address. */
     private final class Attempt implements ConnectionHandler {
         private final String address;
         private @Nullable Connection connection;

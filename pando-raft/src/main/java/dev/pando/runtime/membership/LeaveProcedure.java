@@ -67,7 +67,6 @@ final class LeaveProcedure {
         proceed();
     }
 
-    /** Ends the procedure because the removal has committed. */
     void removed() {
         isFinished = true;
     }

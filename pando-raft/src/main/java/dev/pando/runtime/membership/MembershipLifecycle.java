@@ -81,7 +81,6 @@ public final class MembershipLifecycle {
 
     // ---- joining ----
 
-    /** Sends join requests until the member has joined. */
     public void join(Admission admission) {
         JoinProcedure procedure = new JoinProcedure(node, resources, this, levels, dialer, admission);
         joining = procedure;
@@ -237,7 +236,6 @@ public final class MembershipLifecycle {
         }
     }
 
-    /** Stops any join in progress. Called when the member stops. */
     public void close() {
         stopJoining();
     }

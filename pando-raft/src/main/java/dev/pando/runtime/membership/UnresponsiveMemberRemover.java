@@ -32,7 +32,6 @@ public final class UnresponsiveMemberRemover {
     /** A learner's match index, and the tick at which it last made progress. */
     private record Progress(long matchIndex, long sinceTick) {}
 
-    /** A member to remove, and the reason. */
     private record Removal(MemberId member, String reason) {}
 
     private boolean isRequestInFlight;

@@ -31,7 +31,6 @@ public final class CommitLatencyTracker {
         this.recorder = recorder;
     }
 
-    /** Records that the entries from {@code firstIndex} to {@code lastIndex} were appended. */
     public void appended(long firstIndex, long lastIndex) {
         if (size == MAX_BATCHES) {
             return; // these entries are counted with the next batch

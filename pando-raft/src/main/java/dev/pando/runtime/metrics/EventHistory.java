@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the member's most recent events and publishes them to subscribers. The node's loop writes, any thread reads,
- * and subscribers are called on the delivery loop.
+ * Keeps the member's most recent {@link MemberEvent}s, such as elections and snapshots, and publishes them to
+ * subscribers. The node's loop writes, any thread reads, and subscribers are called on the callback loop.
  */
 public final class EventHistory {
     private final LongSupplier uptimeMs;

@@ -4,12 +4,11 @@ import dev.pando.MemberEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports one member's events to JDK Flight Recorder. Without a recording, it costs one flag check per batch; in a
- * runtime without the {@code jdk.jfr} module, it does nothing. Thread-safe.
+ * Reports one member's log writes, commits and {@link MemberEvent}s to JDK Flight Recorder. Without a recording, it
+ * costs one flag check per batch; in a runtime without the {@code jdk.jfr} module, it does nothing. Thread-safe.
  */
 public interface EventRecorder {
 
-    /** Records nothing. */
     EventRecorder NONE = new EventRecorder() {};
 
     /** Creates a recorder for the member with this abbreviated id. */

@@ -6,7 +6,10 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.storage.StorageFullException;
 import org.jspecify.annotations.Nullable;
 
-/** Reports when the disk is too full for the log, and when space is available again. Runs on the node's loop. */
+/**
+ * Records an operator event when the disk is too full for the Raft log, and logs when space is available again. Runs on
+ * the node's loop.
+ */
 final class FullDiskMonitor {
     private final NodeContext node;
     private final NodeMonitor monitor;

@@ -11,7 +11,7 @@ import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 import org.jspecify.annotations.Nullable;
 
-/** Emits a member's JDK Flight Recorder events, which {@code docs/operations/monitoring.md} describes. */
+/** Emits a member's JDK Flight Recorder events, which {@code docs/operations/monitoring.md} describes. Thread-safe. */
 final class JfrEventRecorder implements EventRecorder {
     /** Used only to check whether a recording is running, so that no event is allocated otherwise. */
     private static final SyncEvent SYNC = new SyncEvent();
@@ -63,7 +63,6 @@ final class JfrEventRecorder implements EventRecorder {
         event.commit();
     }
 
-    /** The fields that all events share. */
     @Category("Pando")
     @StackTrace(false)
     abstract static class OfMember extends Event {

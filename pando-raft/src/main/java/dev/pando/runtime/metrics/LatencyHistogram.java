@@ -29,7 +29,6 @@ public final class LatencyHistogram {
     private volatile Window current;
     private volatile Window before;
 
-    /** The counts recorded since a point in time. */
     private record Window(long sinceNanos, AtomicIntegerArray counts) {
         Window(long sinceNanos) {
             this(sinceNanos, new AtomicIntegerArray(BUCKETS));

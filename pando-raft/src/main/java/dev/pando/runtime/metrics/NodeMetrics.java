@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A node's metrics. Each has a single writer (the writer's loop for log writes, otherwise the node's loop), so an
- * update is a plain addition. Any thread reads.
+ * A node's counters and latency histograms. Only one thread updates each (the writer loop for write latencies,
+ * otherwise the node's loop), so an update is a plain addition. Any thread reads.
  */
 public final class NodeMetrics {
     private final EventLoop node;

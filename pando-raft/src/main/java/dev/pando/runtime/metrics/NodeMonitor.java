@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Holds a node's metrics and publishes its events: to the status, to subscribers, to the log and to Flight Recorder.
- * Runs on the node's loop, except where a method says otherwise.
+ * Holds a node's metrics and records its {@link MemberEvent}s. Each event goes to the history that {@link Status}
+ * shows, to subscribers, to the logger and to JDK Flight Recorder. Runs on the node's loop, except where a method says
+ * otherwise.
  */
 public final class NodeMonitor {
     /** The state that a leader reports for an unresponsive member. */
@@ -158,7 +159,6 @@ public final class NodeMonitor {
         fullDisk.tick(diskFull);
     }
 
-    /** The member's logger. */
     public MemberLogger log() {
         return log;
     }
@@ -173,12 +173,10 @@ public final class NodeMonitor {
         return events;
     }
 
-    /** Times writes to the log. */
     public WriteLatencyTracker writeTimes() {
         return writeTimes;
     }
 
-    /** Times the commits of the entries that this leader appends. */
     public CommitLatencyTracker commitTimes() {
         return commitTimes;
     }

@@ -6,7 +6,7 @@ import dev.pando.core.membership.Server;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Describes the difference between two configurations in a sentence. */
+/** Describes the difference between two cluster configurations in one sentence, for operators. Stateless. */
 final class RosterDiff {
     private RosterDiff() {}
 

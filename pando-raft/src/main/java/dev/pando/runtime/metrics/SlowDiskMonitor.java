@@ -5,8 +5,8 @@ import dev.pando.internal.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 
 /**
- * Reports log writes that take longer than half an election timeout, which can make followers or callers time out. Runs
- * on the node's loop.
+ * Records an operator event when a write to the Raft log takes longer than half an election timeout, which can make
+ * followers or callers time out. Runs on the node's loop.
  */
 final class SlowDiskMonitor {
     /** After this long without a slow write, the next one is reported at once. */

@@ -6,7 +6,7 @@ import dev.pando.internal.EventLoop;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Times writes to the log, including their fsyncs. Runs on the writer's loop. */
+/** Times writes to the Raft log, including their fsyncs. Runs on the writer loop. */
 public final class WriteLatencyTracker {
     private final EventLoop writer;
     private final LatencyHistogram latencies;

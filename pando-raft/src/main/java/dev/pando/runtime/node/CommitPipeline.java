@@ -19,8 +19,8 @@ import dev.pando.runtime.snapshot.SnapshotListener;
 import java.util.List;
 
 /**
- * Passes durable writes, committed entries and installed snapshots to the components that consume them. The order of
- * the calls matters. Runs on the node's event loop.
+ * Notifies the node's components of durable writes, committed entries and installed snapshots. The order in which it
+ * calls the components matters. Runs on the node's event loop.
  */
 final class CommitPipeline implements SnapshotListener {
     private final NodeContext node;

@@ -26,8 +26,6 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     private volatile @Nullable RaftNode node;
 
     /**
-     * Creates an acceptor with no node attached.
-     *
      * @param incarnation the random id of this process
      * @param highestLevel the highest protocol level that this member supports
      */
@@ -36,7 +34,6 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         this.incarnation = incarnation;
     }
 
-    /** Starts accepting connections for the node. */
     public void attach(RaftNode attached) {
         node = attached;
     }

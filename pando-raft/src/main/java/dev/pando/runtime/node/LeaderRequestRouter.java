@@ -142,7 +142,6 @@ public final class LeaderRequestRouter implements LeaderRequests {
         }
     }
 
-    /** Handles a response or a rejection from the leader. */
     void onResponse(Packet response) {
         if (transfers.onResponse(response)) {
             return;

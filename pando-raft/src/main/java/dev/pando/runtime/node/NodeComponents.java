@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a node's components and connects each to its collaborators. Components outside this package never see this
- * class; the public fields serve the in-process API and the bootstrap. Each component states which threads may use it.
+ * class; the public fields are for the {@code local} and {@code bootstrap} packages. Each component states which
+ * threads may use it.
  */
 public final class NodeComponents {
     /** A learner is removed after it makes no progress for this many join timeouts. */

@@ -24,7 +24,6 @@ final class PacketRouter {
     private final QueryHandler queries;
     private final RepairRequestHandler repairRequests;
 
-    /** Open client connections. */
     private final Set<Connection> clients = new LinkedHashSet<>();
 
     PacketRouter(NodeContext node, NodeResources resources, NodeComponents components) {
@@ -35,7 +34,6 @@ final class PacketRouter {
         this.repairRequests = new RepairRequestHandler(node, resources, components.repairCoordinator);
     }
 
-    /** Registers a new inbound connection. */
     void opened(RemotePrincipal caller, Connection connection) {
         MemberId member = caller.member();
         if (member != null) {

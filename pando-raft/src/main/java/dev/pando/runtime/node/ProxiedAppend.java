@@ -42,11 +42,10 @@ public final class ProxiedAppend {
     private EventLoop.@Nullable Timer retryTimer;
 
     /**
-     * Creates an append. An empty list of payloads renews the session.
-     *
      * @param opened the index of the entry that opened the session
      * @param first the sequence number of the first payload
      * @param machine the id of the state machine that the payloads are commands for; 0 for none
+     * @param payloads empty to renew the session
      */
     public ProxiedAppend(long session, long opened, long first, int machine, List<byte[]> payloads) {
         this.session = session;
@@ -140,7 +139,6 @@ public final class ProxiedAppend {
         return missing == 0;
     }
 
-    /** Records a retryable rejection. */
     void rejected(Refusal why) {
         rejection = why;
         rejections++;

@@ -38,8 +38,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives one Raft group on an event loop: it ticks the {@link RaftCore}, steps it with events and processes the {@link
- * Ready} batches that it produces. All other work is done by the {@link NodeComponents}, on the same loop.
+ * Drives one Raft group on an event loop: it ticks the {@link RaftCore}, steps it with events and processes the
+ * {@link Ready} batches that it produces. It leaves all other work to the {@link NodeComponents}, which it calls on the
+ * same loop.
  */
 public final class RaftNode implements NodeContext {
     /**

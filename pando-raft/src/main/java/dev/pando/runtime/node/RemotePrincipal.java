@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of the remote end of an inbound connection, and the only place that decides which packets it may send.
- * The identity comes from the handshake. With TLS, a peer that claims to be a member or an applicant but has no member
- * certificate is rejected before it gets here.
+ * The identity comes from the handshake. With TLS, a peer that claims any role other than client but has no member
+ * certificate is rejected during the handshake. Immutable.
  *
  * @param member the member id; null unless the peer is a member
  * @param process the random id of the peer's process; 0 for a client

@@ -73,7 +73,7 @@ public final class SessionProxy implements Connection {
         this.timeoutNanos = timeoutMs * 1_000_000;
     }
 
-    /** Generates a random session id. May be called from any thread. */
+    /** May be called from any thread. */
     public long newSessionId() {
         return random.getAsLong();
     }

@@ -37,7 +37,6 @@ final class StateChangeNotifier {
         this.core = node.core();
     }
 
-    /** Handles all changes since the previous call. */
     void notifyChanges() {
         if (core.term() != term || !Objects.equals(core.leader(), leader)) {
             components.monitor.termChanged(leader);

@@ -32,8 +32,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the node's status. The node's event loop writes it, and any thread may read it. Subscribers are called on
- * the callback loop.
+ * Publishes the member's {@link Status}, its {@link Term} and its {@link Roster} (the cluster's members) to the
+ * application. The node's event loop writes them, and any thread may read them. Subscribers are called on the callback
+ * loop.
  */
 public final class StatusPublisher {
     private final NodeContext node;
@@ -265,7 +266,6 @@ public final class StatusPublisher {
                 .toList();
     }
 
-    /** The subscribers to one value. */
     private final class Watchers<T> {
         private final List<Consumer<T>> consumers = new CopyOnWriteArrayList<>();
 

@@ -13,7 +13,10 @@ import dev.pando.transport.Verdict;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Connects once to an address to learn which process runs a given member there. Runs and reports on one loop. */
+/**
+ * Connects once to an address to learn which process, if any, runs a given member there. A process is identified by its
+ * incarnation, a random id generated at each start. Runs on the given event loop, including the callback.
+ */
 public final class AddressProbe implements ConnectionHandler {
     private final long ownIncarnation;
     private final Consumer<Answer> onResult;

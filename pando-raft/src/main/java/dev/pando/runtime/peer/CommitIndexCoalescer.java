@@ -11,9 +11,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays messages that only advance a follower's commit index, unless a client is known to be waiting there: the next
- * entries usually carry the update for free. The delay is short, so that listeners on the follower stay current.
- * Messages that need a response, or that the core sent for another reason, are never delayed.
+ * Delays the leader's append requests that only advance a follower's commit index, unless a client is known to be
+ * waiting on that follower: the next request with entries usually carries the update anyway. The delay is short, so
+ * that listeners on the follower stay current. Messages that need a response, or that the core sent for another reason,
+ * are never delayed.
  *
  * <p>To the Raft core, this looks like a slow message or one that a later message superseded. Runs on the node's loop.
  */
@@ -130,7 +131,6 @@ final class CommitIndexCoalescer {
         released.forEach(send);
     }
 
-    /** Drops all delayed messages. */
     void clear() {
         followers.clear();
         delayedCount = 0;

@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks which process (incarnation) runs each other member, to detect a data directory that is in use twice, directly
- * or as a copy. Two processes with one member id would both vote, and each would acknowledge entries that the other
- * lacks. The process that responds at the member's address is the real member. Each conflict needs a new probe, because
- * the earlier process may have ended.
+ * Tracks the incarnation (a random id generated at each start) of each other member, to detect a data directory that is
+ * in use twice, directly or as a copy. Two processes with one member id would both vote, and each would acknowledge
+ * entries that the other lacks. The process that responds at the member's address is the real member. That address is
+ * redialled (probed) for each conflict, because the earlier process may have ended.
  *
  * <p>The node's loop writes; any thread reads.
  */

@@ -12,7 +12,6 @@ import dev.pando.transport.Verdict;
 public final class LoopHandlers {
     private LoopHandlers() {}
 
-    /** Wraps a handler so that its methods run on a loop. */
     public static ConnectionHandler on(EventLoop loop, ConnectionHandler handler) {
         return new ConnectionHandler() {
             @Override

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * over the same connection, so a member can respond to a leader whose address it does not know yet. If a member has
  * moved and cannot be dialled, messages to it use the connection that it opened to this member.
  *
- * <p>Runs on the node's loop; {@link IncarnationRegistry} is also read by other threads.
+ * <p>Runs on the node's loop. Other threads also read the {@link IncarnationRegistry} that these connections update.
  */
 public final class PeerConnections {
     private final NodeContext node;
@@ -159,7 +159,6 @@ public final class PeerConnections {
         return connection.gather(node.group(), packet);
     }
 
-    /** Flushes all buffered packets. */
     public void flush() {
         for (int i = 0; i < buffered.size(); i++) {
             buffered.get(i).flush();

@@ -11,7 +11,10 @@ import dev.pando.transport.Hello;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Opens connections to other members with this member's handshake. Their handlers run on the node's event loop. */
+/**
+ * Opens connections to other members with this member's handshake. The dialer and the connections' handlers run on the
+ * node's event loop.
+ */
 public final class PeerDialer {
     private final NodeContext node;
     private final NodeResources resources;

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tracks the cluster's protocol level. On the leader, it raises the level once all members support a higher one. It
- * disconnects members that do not support the current level. Runs on the node's loop, except where a method says
- * otherwise.
+ * Tracks the cluster's protocol level: the version of the messages and log entries that members may use. On the leader,
+ * it raises the level once all members support a higher one. It disconnects members that do not support the current
+ * level. Runs on the node's loop, except where a method says otherwise.
  */
 public final class ProtocolLevelManager {
     private final NodeContext node;
@@ -21,7 +21,7 @@ public final class ProtocolLevelManager {
     private volatile int current;
     private volatile int committed;
 
-    /** @param highest the highest level that this member supports or is held at */
+    /** @param highest the highest level that this member supports, capped by {@code maxProtocolLevel} */
     public ProtocolLevelManager(NodeContext node, PeerConnections peers, int highest) {
         this.node = node;
         this.peers = peers;
@@ -44,7 +44,7 @@ public final class ProtocolLevelManager {
         return committed;
     }
 
-    /** The highest level that this member supports or is held at. Any thread. */
+    /** The highest level that this member supports, capped by {@code maxProtocolLevel}. Any thread. */
     public int highest() {
         return highest;
     }

@@ -43,7 +43,6 @@ final class RttEstimator {
         }
     }
 
-    /** Abandons the timed request, which may never get a response. */
     void abandon() {
         awaitedIndex = NONE;
     }

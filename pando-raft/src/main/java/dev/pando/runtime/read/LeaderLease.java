@@ -2,9 +2,9 @@ package dev.pando.runtime.read;
 
 /**
  * Tracks the leader lease: the period during which no other member can be leader (§6.4.1). A follower that acknowledges
- * a read round grants no vote for one election timeout on its own clock. Each round that a quorum acknowledges
- * therefore extends the lease by that time, measured from the start of the round. Clock rates may differ by up to 10%.
- * This class reads no clock: callers pass in the monotonic time. Runs on the node's event loop.
+ * a ReadIndex round of heartbeats grants no vote for one election timeout on its own clock. Each round that a quorum
+ * acknowledges therefore extends the lease by that time, measured from the start of the round. Clock rates may differ
+ * by up to 10%. This class reads no clock: callers pass in the monotonic time. Runs on the node's event loop.
  */
 final class LeaderLease {
     private final long durationNanos;
@@ -31,7 +31,6 @@ final class LeaderLease {
         }
     }
 
-    /** Whether the lease is valid for this term at this time. */
     boolean isValid(long term, long nowNanos) {
         return term == grantedTerm && expiryNanos - nowNanos > 0;
     }

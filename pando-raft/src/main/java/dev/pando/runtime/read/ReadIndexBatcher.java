@@ -32,7 +32,6 @@ public final class ReadIndexBatcher {
     private final List<Batch> inFlight = new ArrayList<>();
 
     private static final class Batch {
-        /** The callbacks that receive the response. */
         private List<Consumer<Packet>> callbacks;
 
         private int ticks;
@@ -84,7 +83,6 @@ public final class ReadIndexBatcher {
         }
     }
 
-    /** Counts the in-flight batches that have not timed out. */
     private int countActive() {
         int active = 0;
         for (Batch batch : inFlight) {

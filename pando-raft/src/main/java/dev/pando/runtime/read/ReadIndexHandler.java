@@ -23,11 +23,7 @@ public final class ReadIndexHandler {
                 node.config().electionTicks(), node.config().core().tickMs());
     }
 
-    /**
-     * Handles a ReadIndex request.
-     *
-     * @param reply receives {@link Packet.ReadIndexReply} or {@link Packet.Refused}
-     */
+    /** @param reply receives {@link Packet.ReadIndexReply} or {@link Packet.Refused} */
     public void read(Packet.ReadIndex read, Consumer<Packet> reply) {
         long index = node.commitIndex();
         long nowNanos = node.loop().nanoTime(); // read the time last: the lease must have been valid for the index

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Fetches a range of entries, as stored, from another member's log. Runs on the node's event loop. */
+/**
+ * Fetches a range of entries from another member's log, to replace corrupt ones while this member runs. Runs on the
+ * node's event loop.
+ */
 final class EntryFetcher implements RepairConnection.Handler {
     private final LiveRepair.Missing missing;
     private final long maxBytes;

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last step of {@link StartupRepair} for a member that has lost its term and vote: polls the other members until a
- * {@link SafeTermFinder} knows a term in which the member may resume. Runs on the repair's event loop.
+ * The last step of {@link StartupRepair} for a member whose stored term and vote are corrupt or missing: polls the
+ * other members until a {@link SafeTermFinder} knows a term in which the member may resume. Runs on the repair's event
+ * loop.
  */
 final class LostVoteRecovery {
     /** How often per round a leader is polled, to see whether it has committed anything. Others are polled once. */
@@ -99,7 +100,6 @@ final class LostVoteRecovery {
         }
     }
 
-    /** A term query to one address. */
     private final class Query implements RepairConnection.Handler {
         private final RepairConnection connection;
         private @Nullable MemberId member;

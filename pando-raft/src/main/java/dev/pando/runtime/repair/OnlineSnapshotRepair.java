@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces a corrupt snapshot while the member runs. Either the state machines take a new snapshot, or this class
- * copies one from another member, provided that the local log continues from it. Readers of the snapshot wait. Runs on
- * the node's event loop; snapshots are written on the snapshot loop.
+ * copies one from another member, provided that the local log holds all entries after that copy. Readers of the
+ * snapshot wait. Runs on the node's event loop; snapshots are written on the snapshot loop.
  */
 final class OnlineSnapshotRepair {
     /** The maximum back-off between two rounds, in election timeouts. */
@@ -265,7 +265,6 @@ final class OnlineSnapshotRepair {
         readers.clear();
     }
 
-    /** A transfer of another member's snapshot. */
     private final class Copy implements RepairConnection.Handler {
         private final Server server;
         private final RepairConnection connection;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Fetches missing ranges of the log from one peer during {@link StartupRepair}, one range at a time, and writes them.
- * Runs on the repair's event loop, and so does its disk I/O.
+ * Fetches missing ranges of the log from one peer during {@link StartupRepair}, one range at a time, and writes them to
+ * the local log. Runs on the repair's event loop, and so does its disk I/O.
  */
 final class RangeFetch implements RepairConnection.Handler {
     private static final int MAX_REJECTIONS = 20;

@@ -28,7 +28,6 @@ final class RepairConnection implements ConnectionHandler {
 
     /** Receives the connection's events, until {@link RepairConnection#close} is called. */
     interface Handler {
-        /** The connection is open, and requests may be sent. */
         void opened(Verdict.Welcome welcome);
 
         /** A packet has arrived. It may be a late response to an earlier request. */
@@ -84,7 +83,6 @@ final class RepairConnection implements ConnectionHandler {
         }
     }
 
-    /** Returns the id of the last request. */
     long requestId() {
         return requestId;
     }

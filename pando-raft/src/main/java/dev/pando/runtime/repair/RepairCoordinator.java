@@ -37,7 +37,6 @@ public final class RepairCoordinator implements CorruptionListener {
         this.snapshots = new OnlineSnapshotRepair(node, resources, monitor, dialer, runner);
     }
 
-    /** Starts background scrubbing. Called when the member starts. */
     public void begin() {
         scrubber.begin();
     }
@@ -81,7 +80,6 @@ public final class RepairCoordinator implements CorruptionListener {
         segments.onNewSnapshot();
     }
 
-    /** Stops all repairs. Called when the member has stopped. */
     public void close() {
         scrubber.close();
         segments.close();

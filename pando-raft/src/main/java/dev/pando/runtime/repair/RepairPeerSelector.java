@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Chooses the member that {@link StartupRepair} requests data from, round-robin, and counts the members that could not
- * help. Runs on the repair's event loop.
+ * supply it. Runs on the repair's event loop.
  */
 final class RepairPeerSelector {
     private final MemberId self;

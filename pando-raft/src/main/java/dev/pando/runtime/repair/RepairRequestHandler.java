@@ -13,8 +13,8 @@ import java.util.List;
 
 /**
  * Serves repair requests from other members: stored entries, committed or not, for a member with a corrupt log, and
- * term information for a member that has lost its term and vote. Runs on the node's event loop; disk reads run on the
- * reader loop.
+ * term information for a member whose stored term and vote are corrupt or missing. Runs on the node's event loop; disk
+ * reads run on the reader loop.
  */
 public final class RepairRequestHandler {
     private final NodeContext node;

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rounds of one online repair. Each round tries the other members one after another, and an exponential back-off
- * separates the rounds. Runs on the node's event loop.
+ * Schedules the attempts of one segment or snapshot repair on a running member. Each round asks the other members for
+ * the data one after another, and an exponential back-off separates the rounds. Runs on the node's event loop.
  */
 final class RepairRounds {
     /**
@@ -25,10 +25,8 @@ final class RepairRounds {
 
     private final NodeContext node;
 
-    /** The members not yet tried in this round. */
     private final Deque<Server> remaining = new ArrayDeque<>();
 
-    /** The members that responded in this round. */
     private final Set<MemberId> responded = new TreeSet<>();
 
     /** The last back-off, in election timeouts; 0 after a reset. */

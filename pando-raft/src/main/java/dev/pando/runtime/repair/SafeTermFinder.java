@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds a term in which a member that has lost its term and vote can safely resume. A candidate may still be counting
- * the lost vote, in a term that this member does not remember. That vote becomes harmless once a leader has committed a
- * new entry without this member: a candidate that counts the vote in a later term lacks that entry, yet would need the
- * vote of a member that has it (§3.6.1, §3.6.3).
+ * Finds a term in which a member can safely resume after losing its stored term and vote, as through corruption. A
+ * candidate may still be counting the lost vote, in a term that this member does not remember. That vote becomes
+ * harmless once a leader has committed a new entry without this member: a candidate that counts the vote in a later
+ * term lacks that entry, yet would need the vote of a member that has it (§3.6.1, §3.6.3).
  *
  * <p>With at most two voters, nothing commits without this member. But then no leader is elected without the other
  * voter either, and that voter votes only once per term. So it is enough to learn the term of every server, including
@@ -99,7 +99,6 @@ final class SafeTermFinder {
                         .orElse(0);
     }
 
-    /** Returns the known servers that have not replied yet. */
     List<Server> awaited() {
         return awaited(servers());
     }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Repairs a member's log before the member starts. It asks the other members in turn for the entries that are corrupt
  * here, and serves entries to members that are repairing their own logs. Until the log is repaired, the member neither
- * votes nor acknowledges entries, so the cluster cannot rely on data that is missing. If the term and vote are lost,
- * the last step polls the other members for their terms.
+ * votes nor acknowledges entries, so the cluster cannot rely on data that is missing. If the stored term and vote are
+ * corrupt or missing, the last step polls the other members for their terms.
  *
  * <p>Runs on the given event loop.
  */
@@ -32,7 +32,7 @@ public final class StartupRepair {
     /** Buffered entries may use the heap size divided by this, because they are copied twice on the way to a file. */
     private static final int HEAP_DIVISOR = 4;
 
-    /** The maximum size of one log segment. */
+    /** Caps the buffered entries at the maximum size of one log segment. */
     private static final long MAX_BUFFERED_BYTES = 1 << 30;
 
     private final Environment environment;
@@ -168,7 +168,6 @@ public final class StartupRepair {
         }
     }
 
-    /** Fails the repair because the replacement entries do not fit into memory. */
     private void failOversized(long fromIndex) {
         end(new InvalidDataException(
                 ("The log in %s is corrupt, and the replacement entries from index %d on exceed the %d KiB that"
@@ -190,7 +189,6 @@ public final class StartupRepair {
         }
     }
 
-    /** Fails the repair after a local I/O error. */
     private void failOnIo(IOException cause) {
         end(new InvalidDataException(String.valueOf(cause.getMessage()), cause));
     }

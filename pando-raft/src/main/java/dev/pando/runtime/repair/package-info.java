@@ -1,4 +1,4 @@
-/** Detects corruption and repairs it from peers. */
+/** Detects corruption in the stored log and snapshot, and repairs it from other members' copies. */
 @NullMarked
 package dev.pando.runtime.repair;
 

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Wraps a client's connection and translates its session ids. A client identifies its session by a secret random
- * number, which it sends only to members. The log, which other clients can read, holds a digest of that number. So
- * reading the log does not let a client append in another client's session, nor in a member's session, whose id is not
- * a digest.
+ * Wraps a client's connection and translates between the client's session numbers and the session ids in the log. A
+ * client identifies its session by a secret random number, which it sends only to members. The log, which other clients
+ * can read, holds a digest of that number. So reading the log does not let a client append in another client's session,
+ * nor in a member's session, whose id is not a digest.
  *
- * <p>{@link #fromClient} translates incoming packets; sending translates outgoing ones. Runs on the node's loop, except for
- * packets that have no session.
+ * <p>{@link #fromClient} translates incoming packets; sending translates outgoing ones. Runs on the node's loop, except
+ * for packets that have no session.
  */
 public final class ClientConnection implements Connection {
     private final Connection connection;

@@ -31,7 +31,6 @@ public final class ResultCache {
     /** How many results were ever added. Gives each result its position in log order. */
     private long added;
 
-    /** One cached result. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Result(long session, long sequence, byte[] encoded) {}
 
@@ -129,7 +128,6 @@ public final class ResultCache {
         }
     }
 
-    /** Adds the result of a session's next command. */
     public void add(long session, long sequence, byte[] encoded) {
         Window window = sessions.get(session);
         if (window == null || !window.isFollowedBy(sequence)) {
@@ -169,7 +167,6 @@ public final class ResultCache {
         }
     }
 
-    /** Evicts all results of a session. */
     public void forget(long session) {
         Window window = sessions.remove(session);
         if (window != null) {
@@ -225,7 +222,6 @@ public final class ResultCache {
         return all;
     }
 
-    /** A position while iterating over a window. */
     private static final class Cursor {
         private final Window window;
         private long sequence;

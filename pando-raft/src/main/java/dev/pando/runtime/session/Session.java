@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one session at one position in the log (§6.3). Its sequence numbers appear in the log in order, without
- * gaps, each once. Not thread-safe.
+ * The state of one client's or member's session at one position in the log (§6.3). The session numbers its entries so
+ * that duplicates can be dropped. These sequence numbers appear in the log in order, without gaps, each once. Not
+ * thread-safe.
  */
 public final class Session {
     /** For how many of its latest sequence numbers a session remembers the log index. */

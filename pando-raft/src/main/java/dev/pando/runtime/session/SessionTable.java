@@ -13,10 +13,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All sessions at one position in the log (§6.3). The table depends only on the entries up to there, so every member
- * has the same one. It holds the {@link #MAX_CLIENT_SESSIONS} most recently used client sessions, and one session per
- * member of the configuration. A client session expires when it has had no entry for its time to live, in replicated
- * time. An entry first renews its own session, and then its time expires the others. Not thread-safe.
+ * All sessions at one position in the log (§6.3). The table depends only on the entries up to that position, so every
+ * member has the same one. It holds the {@link #MAX_CLIENT_SESSIONS} most recently used client sessions, and one
+ * session per member of the configuration. A client session expires when it has had no entry for its time to live,
+ * measured in replicated time: the leader's timestamps in the entries. An entry first renews its own session, and then
+ * its timestamp expires the others. Not thread-safe.
  *
  * <p>A leader appends a session's entry only if the table at the end of its log says that the entry's sequence number
  * is next. Every log is a prefix that some leader extended by this rule, so sequence numbers are consecutive in every
@@ -62,7 +63,6 @@ public final class SessionTable {
         return new Proposal(EntryKind.NOOP, session, 0, 0, new byte[0]);
     }
 
-    /** Restores a table from a snapshot. */
     public static SessionTable of(List<Session> sessions) {
         SessionTable table = new SessionTable();
         table.replaceAll(sessions);
@@ -83,7 +83,6 @@ public final class SessionTable {
         }
     }
 
-    /** Returns all sessions, sorted by id. */
     public List<Session> sorted() {
         return sessions.values().stream()
                 .sorted(Comparator.comparingLong(Session::id))

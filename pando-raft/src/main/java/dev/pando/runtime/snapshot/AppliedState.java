@@ -40,12 +40,10 @@ public final class AppliedState {
         configuration = point.configuration();
     }
 
-    /** Returns the state of an empty log. */
     public static AppliedState beginning() {
         return new AppliedState(SnapshotPoint.NONE, new SessionTable());
     }
 
-    /** Returns the state at a snapshot's index. */
     public static AppliedState of(SnapshotPoint point, SessionTable sessions) {
         return new AppliedState(point, sessions);
     }

@@ -59,7 +59,6 @@ public final class LogCompactor {
         default void abandon() throws IOException {}
     }
 
-    /** A pending request for a snapshot. */
     private record Request(long lastIndex, SnapshotTask task, CompletableFuture<Void> done) {}
 
     public LogCompactor(

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes the content of a snapshot ({@code docs/reference/storage-format.md}). The client sessions at the
- * snapshot's index come first. They are followed either by the events that the application supplied, or by the cached
- * command results and the state of each state machine. Runs on the calling thread.
+ * snapshot's index come first. They are followed either by the events (byte arrays) that the application passed to
+ * {@code Log.compact}, or by the cached command results and the state of each state machine. Runs on the calling
+ * thread.
  */
 public final class SnapshotCodec {
     /** The maximum size of one event. */

@@ -61,7 +61,6 @@ final class SnapshotFetcher {
     /** The number of pending tasks on this member's disk. */
     private int diskTasks;
 
-    /** The progress of the current request. */
     private enum State {
         /** No query has been sent. If there is a source, the next tick sends one. */
         IDLE,

@@ -3,7 +3,7 @@ package dev.pando.runtime.snapshot;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.MemberId;
 
-/** What the snapshot components report to their node. Called on the node's event loop. */
+/** Receives the snapshot components' reports of compaction, fetches and installs. Called on the node's event loop. */
 public interface SnapshotListener {
     /** The stored log now begins after this index. */
     void compacted(long base);

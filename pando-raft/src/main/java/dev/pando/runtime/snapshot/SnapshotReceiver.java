@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Downloads one snapshot that another member has offered: requests its chunks, checks and writes them, and verifies the
  * file. The caller chooses the source, and handles timeouts and failures.
  *
- * <p>The methods that throw {@link IOException} run on the caller's disk loop, and all others on the loop that receives
- * the packets. The two groups share no mutable state.
+ * <p>The methods that throw {@link IOException} run on the loop that the caller uses for disk I/O, and all others on
+ * the loop that receives the packets. The two groups share no mutable state.
  */
 public final class SnapshotReceiver implements AutoCloseable {
     /** The window that allows a request only when the previous one has been served in full. */

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves this member's snapshot to other members in chunks. A member that keeps sending requests can finish the
- * snapshot that it started, even if a newer one becomes current. Under a rate limit, chunks are smaller and members are
- * served round-robin, so that none of them times out. Runs on the node's event loop; disk reads run on the reader loop.
+ * download that it started, even if a newer snapshot becomes current. Under a rate limit, chunks are smaller and
+ * members are served round-robin, so that none of them times out. Runs on the node's event loop; disk reads run on the
+ * reader loop.
  */
 final class SnapshotServer {
     /** A transfer expires after this many election timeouts without a request. */
@@ -51,7 +52,6 @@ final class SnapshotServer {
     /** Whether the rate limit is delaying the next chunk. */
     private boolean isThrottled;
 
-    /** The state of one member's transfer. */
     private static final class Transfer {
         final SnapshotStore.Reader reader;
         final Deque<PendingRead> pending = new ArrayDeque<>();
@@ -270,7 +270,6 @@ final class SnapshotServer {
         });
     }
 
-    /** Closes all transfers. Called when the member has stopped. */
     void close() {
         transfers.values().forEach(transfer -> closeLater(transfer.reader));
         transfers.clear();

@@ -4,9 +4,10 @@ import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the member to fetch a snapshot from: first the member that the leader names, which may not have one, and then
- * the leader. Each member serves its own file, so a partial copy can only be completed from the same member. A member
- * that has sent part of a snapshot therefore stays the source until it is abandoned. Runs on the node's event loop.
+ * Chooses the member to fetch a snapshot from: first the member that the leader suggests, which may have no snapshot,
+ * and then the leader itself. Each member serves its own file, so a partial copy can only be completed from the same
+ * member. A member that has sent part of a snapshot therefore stays the source until it is abandoned. Runs on the
+ * node's event loop.
  */
 final class SnapshotSourceSelector {
     /** The follower that failed to serve a snapshot, and that the leader replaces as the source; null if none. */
@@ -23,7 +24,6 @@ final class SnapshotSourceSelector {
         return leader != null && suggested.equals(failedFollower) ? leader : suggested;
     }
 
-    /** Records whether part of the source's snapshot is on disk. */
     void recordPartial(MemberId source, boolean isOnDisk) {
         partialSource = isOnDisk ? source : null;
     }
@@ -40,7 +40,6 @@ final class SnapshotSourceSelector {
         failedFollower = source.equals(leader) ? null : source; // the next member named may have a snapshot by now
     }
 
-    /** Clears the selection when no snapshot is needed any more. */
     void reset() {
         failedFollower = null;
         partialSource = null;

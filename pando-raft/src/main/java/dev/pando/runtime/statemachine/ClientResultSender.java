@@ -28,7 +28,6 @@ final class ClientResultSender {
     /** The sessions of clients connected to this member, each with its unsent results. */
     private final Map<Long, Batch> watched = new TreeMap<>();
 
-    /** A batch of results with consecutive sequence numbers. */
     private static final class Batch {
         private List<byte[]> outcomes = new ArrayList<>();
         private long firstSequence;

@@ -10,8 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether the state machines are halted at a command that failed, and ends the halt once an operator skips that
- * command or a snapshot covers it. Runs on the state machine loop, except where a method says otherwise.
+ * Tracks whether the state machines are halted: they stop before a command that threw an unexpected exception. The halt
+ * ends once an operator skips that command or a snapshot covers it. Runs on the state machine loop, except where a
+ * method says otherwise.
  */
 public final class HaltController {
     private final NodeContext node;

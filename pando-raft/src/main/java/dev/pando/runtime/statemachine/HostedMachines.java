@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's state machines, with the state that a snapshot holds beside them: the applied position, the sessions and
- * the cached results. Runs on the state machine loop, except where a method says otherwise.
+ * A member's state machines, with the state that a snapshot holds beside them: the last applied index, the client
+ * sessions and the cached command results. Runs on the state machine loop, except where a method says otherwise.
  */
 final class HostedMachines {
     private final NodeResources resources;

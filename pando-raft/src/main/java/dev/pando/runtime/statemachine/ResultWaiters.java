@@ -14,7 +14,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Tracks local callers that wait for the results of committed commands, in log order. Runs on the state machine loop.
+ * Completes the futures of commands submitted through this member as the state machines apply them, in log order. Runs
+ * on the state machine loop.
  */
 final class ResultWaiters {
     private final HostedMachines machines;

@@ -25,8 +25,8 @@ import org.slf4j.event.Level;
 
 /**
  * Takes snapshots of the state machines when one is due. Runs on the state machine loop, except where a method says
- * otherwise. If every state machine provides a view, the snapshot is written on the snapshot loop while commands
- * continue to be applied.
+ * otherwise. If every state machine provides a {@link StateMachine.View} of its state, the snapshot is written on the
+ * snapshot loop while commands continue to be applied.
  */
 public final class SnapshotScheduler {
     /** The interval between checks for a due snapshot, in addition to the check after applying commands. */

@@ -34,9 +34,9 @@ import org.slf4j.event.Level;
 
 /**
  * Applies committed entries to a member's state machines, in order and exactly once, and notifies the commands and
- * reads that wait for them. It runs at its own pace, receiving entries from memory or disk as a log listener does. This
- * class and the state machines run on the state machine loop. The public methods hand work over to that loop, and are
- * called on the node's event loop unless they say otherwise.
+ * reads that wait for them. It may lag behind the node: an {@link EntryDispatcher} feeds it entries from memory or
+ * disk. This class and the state machines run on the state machine loop. The public methods hand work over to that
+ * loop, and are called on the node's event loop unless they say otherwise.
  */
 public final class StateMachineRunner implements CommandResultSource {
     private final NodeContext node;
@@ -83,7 +83,6 @@ public final class StateMachineRunner implements CommandResultSource {
                 failure -> node.log().log(Level.WARN, failure, "Failed to deliver entries to the state machines."));
     }
 
-    /** Starts loading the state machines, when the member starts. */
     public void begin() {
         loop.execute(this::load);
         snapshots.scheduleCheck();
@@ -94,7 +93,6 @@ public final class StateMachineRunner implements CommandResultSource {
         dispatcher.applied(entries, durableIndex);
     }
 
-    /** Reports that the durable index has advanced. */
     public void durable(long durableIndex) {
         dispatcher.durable(durableIndex);
     }
