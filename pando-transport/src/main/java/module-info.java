@@ -1,4 +1,4 @@
-/** Networking: packets, frames, the handshake, and the transport that carries them. */
+/** Networking for Pando: packets, their wire encoding, the handshake, and the transport that carries them. */
 @SuppressWarnings("module") // the testkit is built later
 module dev.pando.transport {
     requires static transitive org.jspecify;

@@ -7,7 +7,7 @@ import java.nio.file.ReadOnlyFileSystemException;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
-/** A read-only file that is read in whole blocks with direct I/O. */
+/** A read-only file of a {@link FileDisk} that is read in whole blocks with direct I/O. Thread-safe. */
 final class FileDiskDirectFile implements Disk.File {
     private static final int BUFFER_BYTES = 256 << 10;
 

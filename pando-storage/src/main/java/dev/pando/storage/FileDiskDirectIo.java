@@ -10,8 +10,9 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens files for direct I/O ({@code O_DIRECT}) where the operating system and the disk support it. Used for log writes
- * and one-time reads. Direct I/O saves a copy and a page allocation per page, and evicts nothing from the page cache.
+ * Opens files for direct I/O ({@code O_DIRECT}) where the operating system and the disk support it. Thread-safe. Used
+ * for log writes and one-time reads. Direct I/O saves a copy and a page allocation per page, and evicts nothing from
+ * the page cache.
  */
 final class FileDiskDirectIo {
     /**

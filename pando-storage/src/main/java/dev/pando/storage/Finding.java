@@ -3,7 +3,7 @@ package dev.pando.storage;
 import java.nio.file.Path;
 
 /**
- * A problem or observation about a file, reported to the operator.
+ * A problem or observation about a file in a data directory, reported to the operator.
  *
  * @param weight the severity
  * @param file the file concerned

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs part of an open log with entries fetched from other members. Reads of the corrupt entries fail until they are
- * repaired; all other operations continue.
+ * Repairs a corrupt part of an open Raft log with entries fetched from other members. Reads of the corrupt entries fail
+ * until they are repaired; all other operations continue.
  *
  * <p>Not thread-safe. A crash at any point leaves the same amount of work or less.
  */

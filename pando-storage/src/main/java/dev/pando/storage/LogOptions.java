@@ -6,16 +6,17 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * Options for storing a log on disk.
+ * Options for storing a Raft log on disk.
  *
  * @param segmentBytes the size of a segment file, which is normally preallocated with zeros; 8 KiB to 1 GiB, rounded up
  *     to whole {@linkplain Disk#BLOCK_BYTES blocks}. An entry that does not fit gets a larger segment
  * @param background preallocates the next segment so that the log writer need not wait for it. May run a task
  *     immediately, later or never; a segment that is not ready is created on demand
- * @param random generates the salts and IDs of new files. Used by one thread at a time
+ * @param random generates the checksum salts of new segments and the IDs of snapshots. Used by one thread at a time
  * @param highestLevel a log that has reached a higher {@linkplain ProtocolLevel protocol level} fails to open
- * @param unfilledFrom the average number of bytes per fsync at which segments stop being filled with zeros, to avoid
- *     writing each byte twice. Filling resumes when the average drops below a third of this, or disk space runs low
+ * @param unfilledFrom the average number of bytes written per fsync at which segments stop being filled with zeros, to
+ *     avoid writing each byte twice. Filling resumes when the average drops below a third of this, or disk space runs
+ *     low
  * @param notices receives log messages about truncations, repairs and failures
  */
 public record LogOptions(
@@ -25,7 +26,7 @@ public record LogOptions(
         int highestLevel,
         int unfilledFrom,
         Notices notices) {
-    /** The default {@link #unfilledFrom}. Below this size, an fsync into unallocated blocks takes about 50% longer. */
+    /** The default {@link #unfilledFrom}. A smaller write into unallocated blocks takes about 50% longer to fsync. */
     public static final int UNFILLED_FROM = 32 << 10;
 
     private static final int MIN_SEGMENT_BYTES = 8 << 10;

@@ -34,8 +34,8 @@ public interface LogStore extends AutoCloseable {
 
     /**
      * Makes a batch durable, in order, using one write and one fsync for all truncations and entries, plus more if the
-     * term or vote changed. A restart also needs more: it installs the completely received snapshot and discards the
-     * whole log.
+     * term or vote changed. A reset to a snapshot also needs more: it installs the completely received snapshot and
+     * discards the whole log.
      *
      * @throws StorageFullException if the disk is full. Nothing was written, not even term and vote, and the call may
      *     be retried. Never thrown for a batch that contains only terms and votes

@@ -3,7 +3,7 @@ package dev.pando.storage;
 import dev.pando.core.entry.LogEntry;
 import java.util.Optional;
 
-/** Receives the entries of a possibly corrupt log, in order. */
+/** Receives the entries of a possibly corrupt Raft log, in order. */
 public interface LogVisitor {
     void entry(LogEntry entry);
 

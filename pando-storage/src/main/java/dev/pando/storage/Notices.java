@@ -5,7 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the storage layer's log messages, so that the owner can attribute them to a member. Called from any thread.
+ * Receives the storage layer's diagnostic messages, so that the member that owns the storage can log them under its
+ * name. Called from any thread.
  */
 public interface Notices {
     /** Writes to the logger {@code dev.pando.storage}. For storage that no running member owns. */

@@ -141,7 +141,7 @@ public interface SnapshotStore {
 
         /**
          * Verifies the whole snapshot and makes it durable. It becomes current when {@link LogStore#write} is called
-         * with a restart at its point.
+         * with a batch that resets the log to this snapshot.
          *
          * @return the log position that the snapshot covers
          * @throws CorruptLogException if verification fails; the received data is discarded

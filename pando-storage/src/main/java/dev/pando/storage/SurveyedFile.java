@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The result of verifying one whole file.
+ * The result of verifying one whole file of a data directory.
  *
  * @param path the file's path
  * @param bytes the file's size

@@ -1,6 +1,6 @@
 package dev.pando.transport;
 
-/** A connection between two processes. All methods may be called by any thread. */
+/** A connection that carries packets between two processes. All methods may be called by any thread. */
 public interface Connection {
 
     /**

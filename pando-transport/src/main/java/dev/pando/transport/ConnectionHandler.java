@@ -2,7 +2,10 @@ package dev.pando.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/** Receives a connection's events: {@code opened}, then any number of {@code received}, then {@code closed}. */
+/**
+ * Receives a connection's events: {@code opened}, then any number of {@code received}, then {@code closed}. Called by
+ * the transport's threads, one call at a time per connection.
+ */
 public interface ConnectionHandler {
 
     /** Called when the peer has accepted the handshake, only on the side that initiated the connection. */

@@ -73,11 +73,12 @@ public sealed interface Packet {
      * The results of a client session's commands, with consecutive sequence numbers from {@code firstSequence} on,
      * which the sender's state machines have applied. Sent instead of {@link Appended} for commands.
      *
-     * @param outcomes at most {@link #MAX_OUTCOMES}, encoded as members store them for retries: the first byte says
-     *     whether a result or a rejection reason follows. An outcome is empty if it is no longer known or too large
+     * @param outcomes each command's result or rejection; at most {@link #MAX_OUTCOMES}, encoded as members store them
+     *     for retries: the first byte says whether a result or a rejection reason follows. An outcome is empty if it is
+     *     no longer known or too large
      */
     record CommandResults(long session, long firstSequence, List<byte[]> outcomes) implements Packet {
-        /** The most outcomes in one packet. */
+        /** The most command results or rejections in one packet. */
         public static final int MAX_OUTCOMES = 1 << 12;
     }
 
@@ -98,7 +99,7 @@ public sealed interface Packet {
      * @param detail a human-readable explanation
      */
     record Refusal(Code code, @Nullable String leader, String detail) {
-        /** The rejection code. The ordinals are part of the protocol: only append new constants. */
+        /** The rejection code. Each constant has a fixed number in the wire protocol. */
         public enum Code {
             /** The member is not the leader. Send the request to the leader. */
             NOT_LEADER,
@@ -299,7 +300,7 @@ public sealed interface Packet {
     /**
      * The status of one member.
      *
-     * @param role {@code leader}, {@code voter} or {@code learner}
+     * @param role {@code leader}, {@code voter}, {@code learner} or {@code replica}
      * @param state {@code ok}, {@code probing}, {@code catching-up}, {@code unreachable} or {@code unknown}
      * @param matchIndex the index up to which its log is durable and matches the leader's; -1 if unknown
      * @param lastContactMs milliseconds since the leader last heard from it; -1 if unknown
@@ -380,7 +381,7 @@ public sealed interface Packet {
     }
 
     /**
-     * Entries as stored in the sender's log.
+     * The reply to {@link ReadStored}: entries as stored in the sender's Raft log.
      *
      * @param termBefore the term of the entry before the first requested one, even if the log ends there; 0 if there is
      *     no such entry
@@ -391,7 +392,7 @@ public sealed interface Packet {
     record Stored(long requestId, long termBefore, List<LogEntry> entries, long lastIndex, long leadsInTerm)
             implements Packet {}
 
-    /** Asks for the receiver's term. Sent by a member that lost its term and vote. Answered by {@link TermReply}. */
+    /** Asks for the receiver's term, to recreate a corrupt or missing vote file. Answered by {@link TermReply}. */
     record TermQuery(long requestId) implements Packet {}
 
     /**

@@ -5,9 +5,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings for mutual TLS 1.3, from three PEM files. The files are reloaded whenever a connection is opened and every
- * {@link #checkInterval}, so new certificates take effect without a restart. If the new files are unusable
- * (half-written, or a key without its certificate), the previous ones stay in use and the reason is logged.
+ * Settings for mutual TLS 1.3, from three PEM files: a certificate, its private key, and the trusted CA certificates.
+ * The files are reloaded whenever a connection is opened and every {@link #checkInterval}, so new certificates take
+ * effect without a restart. If the new files are unusable (half-written, or a key without its certificate), the
+ * previous ones stay in use and the reason is logged.
  *
  * <p>Members and clients of a cluster have certificates from the same certificate authorities (CAs). Only a certificate
  * that contains the {@link #memberMark} may accept connections or connect as a member.

@@ -31,7 +31,7 @@ public sealed interface Verdict {
      */
     record Refusal(Code code, String reason) implements Verdict {}
 
-    /** The rejection code. The ordinals are part of the protocol: only append new constants. */
+    /** The rejection code. Each constant has a fixed number in the wire protocol. */
     enum Code {
         LEVEL,
         OTHER_CLUSTER,

@@ -26,7 +26,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's data directory, locked while it is open.
+ * A member's data directory, with its identity and the storage of each Raft group; locked while it is open.
  *
  * <pre>
  * lock                            held while the directory is open

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** Copies a directory recursively and durably. */
+/** Copies a directory recursively and durably. Not thread-safe. */
 final class FolderCopy {
     private static final int BUFFER_BYTES = 1 << 20;
 

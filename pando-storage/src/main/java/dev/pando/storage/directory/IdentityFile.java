@@ -12,8 +12,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the identity file: text lines of the form {@code name value}, ending with a line that holds the
- * checksum of all preceding lines. The first and last lines keep their form in every future format.
+ * Encodes and decodes the file that holds a member's {@link Identity}: text lines of the form {@code name value},
+ * ending with a line that holds the checksum of all preceding lines. The first and last lines keep their form in every
+ * future format.
  */
 final class IdentityFile {
     private static final int FORMAT = 1;

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A copy-on-write overlay that reads from another disk and keeps all changes in memory. It lets the real start-up code
- * run as a dry run, to find out what a start would change.
+ * A thread-safe copy-on-write {@link Disk} that reads from another disk and keeps all changes in memory. It lets the
+ * real start-up code run as a dry run, to find out what a start would change.
  */
 final class ScratchDisk implements Disk {
     private final Disk disk;

@@ -7,7 +7,10 @@ import java.util.Arrays;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A copy-on-write file: written blocks are kept in memory and hide those of the underlying file. */
+/**
+ * A copy-on-write file of a {@link ScratchDisk}: written blocks are kept in memory and hide those of the underlying
+ * file. Thread-safe.
+ */
 final class ScratchFile {
     private static final int BLOCK_BYTES = Disk.BLOCK_BYTES;
 

@@ -9,7 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which snapshot is current, whether it is corrupt, and how many readers each snapshot file has.
+ * Tracks which of a group's snapshots is current (the one in use), whether it is corrupt, and how many readers each
+ * snapshot file has.
  *
  * <p>Thread-safe. Its monitor is never held during I/O, and is taken after that of {@link SnapshotDirectory}. The
  * current snapshot changes only while both are held.

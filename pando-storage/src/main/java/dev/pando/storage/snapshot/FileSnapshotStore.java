@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores a group's snapshots as files under {@code snapshots/}. See {@code docs/reference/storage-format.md}.
  *
- * <p>In addition to {@link SnapshotStore}, it has methods that the log calls while opening and from the log writer.
+ * <p>The methods beyond {@link SnapshotStore} serve the write-ahead log, which validates, installs and scrubs
+ * snapshots.
  *
  * <p>Thread-safe, with two locks: first the monitor of {@link SnapshotDirectory}, then that of {@link CurrentSnapshot}.
  */
 public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
-    /** The format version in which snapshots are written. */
     public static final int FORMAT = SnapshotHeader.FORMAT;
 
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);

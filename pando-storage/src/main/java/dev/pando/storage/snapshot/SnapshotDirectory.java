@@ -22,8 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * A group's {@code snapshots/} directory: lists, names, renames and deletes its files.
  *
- * <p>Thread-safe. Its monitor is the <i>directory lock</i>, which the store's components hold while they rename or
- * delete files. It is taken before the monitors of {@link CurrentSnapshot} and {@link IncomingSnapshot}.
+ * <p>Thread-safe. Its monitor is the <i>directory lock</i>, which the components of {@link FileSnapshotStore} hold
+ * while they rename or delete files. It is taken before the monitors of {@link CurrentSnapshot} and
+ * {@link IncomingSnapshot}.
  */
 final class SnapshotDirectory {
     private static final int MAX_SYNC_BYTES = 4 << 20;

@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * Handles a current snapshot that was found corrupt: re-reads it, replaces it, or sets it aside for the next start.
- * Thread-safe.
+ * Handles a current snapshot that was found corrupt: re-reads it, replaces it, or renames it so that the next start
+ * treats it as corrupt. Thread-safe.
  */
 final class SnapshotQuarantine {
     private static final int CHUNK_BYTES = 64 << 10;

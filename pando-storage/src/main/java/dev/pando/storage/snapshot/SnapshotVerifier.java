@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Verifies all snapshot files of a stopped member's group by reading each to its end. Changes nothing on disk. */
+/**
+ * Verifies all snapshot files of one Raft group of a stopped member by reading each to its end. Changes nothing on
+ * disk. Not thread-safe.
+ */
 public final class SnapshotVerifier {
     private final Disk disk;
     private final Path folder;
@@ -27,7 +30,6 @@ public final class SnapshotVerifier {
         this.group = group;
     }
 
-    /** Verifies every file in the snapshot directory. */
     public static SnapshotVerifier of(Disk disk, Path groupFolder, long group) throws IOException {
         SnapshotVerifier verifier = new SnapshotVerifier(disk, SnapshotNames.folder(groupFolder), group);
         for (String name : disk.list(verifier.folder)) {
@@ -89,7 +91,6 @@ public final class SnapshotVerifier {
         }
     }
 
-    /** Returns the result for each file in the snapshot directory. */
     public List<SurveyedFile> files() {
         return List.copyOf(files);
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the one resumable transfer of a peer's snapshot, from the first chunk to installation. Thread-safe: its state
- * is guarded by the directory lock.
+ * is guarded by the monitor of {@link SnapshotDirectory}.
  */
 final class TransferManager {
     private final SnapshotDirectory directory;
@@ -98,7 +98,7 @@ final class TransferManager {
         }
     }
 
-    /** A superseded handle rejects calls, so that two never write to the same file. */
+    /** The caller's handle to a transfer. Rejects calls once superseded, so that two never write to the same file. */
     private final class Handle implements Transfer {
         private final IncomingSnapshot target;
 

@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Opens a group's storage. Validates everything before changing anything. After a crash at any point, the storage can
- * be opened again. Runs on the calling thread.
+ * Opens a group's log, vote file and snapshots as a {@link SegmentedLog}. Validates everything before changing
+ * anything. After a crash at any point, the storage can be opened again. Runs on the calling thread.
  */
 final class LogOpener {
     /**

@@ -39,10 +39,9 @@ import org.jspecify.annotations.Nullable;
  * {@code vote}. See {@code docs/reference/storage-format.md}.
  *
  * <p>The first failed write or fsync makes the store permanently unusable, because the state of the disk is then
- * unknown. Later calls throw with the original cause.
+ * unknown. Later calls throw with the original cause. {@link LogStore} states the threading rules.
  */
 public final class SegmentedLog implements LogStore {
-    /** The format version in which log files are written. */
     public static final int FORMAT = SegmentHeader.FORMAT;
 
     private final LogDirectory directory;

@@ -5,7 +5,7 @@ import dev.pando.transport.Packet.Query.Freshness;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames for sessions, appends, commands and reads: codes 32 to 47. */
+/** Encodes and decodes the frames for sessions, appends, commands and reads: frame types 32 to 47. */
 final class AppendFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(32, Packet.Append.class, AppendFrames::write, AppendFrames::append),

@@ -6,9 +6,9 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Buffers output until the buffer is full or {@link #flush} is called, so that many small frames cost one system call.
- * Larger data passes through the buffer in chunks, or bypasses it if its array is accessible. Nothing is copied more
- * than once, and memory use does not depend on the frame size.
+ * An {@link Output} that buffers encoded frames for a stream until the buffer is full or {@link #flush} is called, so
+ * that many small frames cost one system call. Larger data passes through the buffer in chunks, or bypasses it if its
+ * array is accessible. Nothing is copied more than once, and memory use does not depend on the frame size.
  *
  * <p>Not thread-safe.
  */

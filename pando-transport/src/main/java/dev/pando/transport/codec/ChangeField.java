@@ -5,9 +5,9 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import java.io.IOException;
 
-/** Encodes one membership change: its type, the member and, for an addition, the address. */
+/** Encodes and decodes one membership change within a frame: its type, the member and, for an addition, the address. */
 final class ChangeField {
-    /** The smallest encoding: a code and an id. */
+    /** The smallest encoding: the type byte and a member id. */
     static final int MIN_BYTES = 17;
 
     private static final int ADD_LEARNER = 0;

@@ -2,7 +2,7 @@ package dev.pando.transport.codec;
 
 import dev.pando.core.entry.EntryRun;
 
-/** Counts the bytes that would be written. */
+/** An {@link Output} that only counts the bytes written to it. Not thread-safe. */
 final class CountingOutput implements Output {
     private long count;
 

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Stateless and thread-safe.
  */
 public final class FrameCodec {
-    /** The length field. */
     public static final int LENGTH_BYTES = Integer.BYTES;
 
     /** The size of the group and type fields, which is the minimum frame length. */
@@ -52,12 +51,7 @@ public final class FrameCodec {
 
     private FrameCodec() {}
 
-    /**
-     * A decoded frame.
-     *
-     * @param group the Raft group that it is for
-     * @param packet the packet, or null for a keepalive
-     */
+    /** A decoded frame for a Raft group. The packet is null for a keepalive. */
     public record Frame(long group, @Nullable Packet packet) {}
 
     /**
@@ -76,12 +70,7 @@ public final class FrameCodec {
         return LENGTH_BYTES + HEADER_BYTES + counter.count();
     }
 
-    /**
-     * Writes a packet's frame.
-     *
-     * @param length the result of {@link #length} for the packet
-     * @throws IOException if the output fails
-     */
+    /** Writes a packet's frame. {@code length} must be the result of {@link #length} for the packet. */
     public static void write(long group, Packet packet, long length, Output out) throws IOException {
         Object body = body(packet);
         FrameType<?> type = type(body);
@@ -89,7 +78,6 @@ public final class FrameCodec {
         type.write(body, out);
     }
 
-    /** Writes a keepalive frame. */
     public static void writeKeepalive(Output out) throws IOException {
         header(LENGTH_BYTES + HEADER_BYTES, 0, KEEPALIVE, out);
     }

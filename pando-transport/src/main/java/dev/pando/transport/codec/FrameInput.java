@@ -54,11 +54,7 @@ public final class FrameInput {
         buffer = resized;
     }
 
-    /**
-     * Reads exactly {@code count} bytes.
-     *
-     * @throws EOFException if the stream ends first
-     */
+    /** Reads exactly {@code count} bytes; throws {@link EOFException} if the stream ends first. */
     public byte[] bytes(int count) throws IOException {
         byte[] bytes = new byte[count];
         if (fill(bytes, 0, count) < count) {

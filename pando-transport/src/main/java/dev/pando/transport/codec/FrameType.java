@@ -3,19 +3,17 @@ package dev.pando.transport.codec;
 import java.io.IOException;
 
 /**
- * A frame type: its code, and the encoder and decoder of its body.
+ * A frame type: the number that identifies it on the wire, and the encoder and decoder of its body.
  *
  * @param code part of the protocol; never changed or reused
  * @param body the class of the body: a packet or a Raft message
  */
 record FrameType<T>(int code, Class<T> body, Encoder<T> encoder, Decoder<T> decoder) {
 
-    /** Writes a body. */
     interface Encoder<T> {
         void write(T body, Output out) throws IOException;
     }
 
-    /** Reads what the encoder wrote. */
     interface Decoder<T> {
         T read(Input in) throws WireFormatException;
     }

@@ -11,8 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Encodes and decodes the handshake: the magic bytes and the first frame in each direction. The layout is the same at
- * every protocol level, because no level is agreed yet. Later versions may only append fields, which this one ignores.
+ * Encodes and decodes the handshake: Pando's magic bytes and the first frame in each direction. The layout is the same
+ * at every protocol level, because no level is agreed yet. Later versions may only append fields, which this one
+ * ignores.
  *
  * <p>Stateless and thread-safe.
  */
@@ -30,7 +31,6 @@ public final class Handshake {
         return MAGIC.clone();
     }
 
-    /** Writes the body of a handshake frame. */
     private interface Body {
         void write(Output out) throws IOException;
     }
@@ -85,11 +85,7 @@ public final class Handshake {
         }
     }
 
-    /**
-     * Reads a hello.
-     *
-     * @param frame everything after the length field
-     */
+    /** Decodes a hello from a frame without its length field. */
     public static Hello decodeHello(byte[] frame) throws WireFormatException {
         Input in = new Input(frame, 0, 0);
         in.i64();
@@ -112,11 +108,7 @@ public final class Handshake {
         return hello;
     }
 
-    /**
-     * Reads the response to a hello.
-     *
-     * @param frame everything after the length field
-     */
+    /** Decodes the response to a hello from a frame without its length field. */
     public static Verdict decodeVerdict(Hello hello, byte[] frame) throws WireFormatException {
         Input in = new Input(frame, 0, 0);
         in.i64();

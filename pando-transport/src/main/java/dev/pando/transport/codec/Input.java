@@ -17,8 +17,8 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the fields of one frame. Every length and count is checked against the remaining bytes before anything is
- * allocated, so decoding allocates at most a small multiple of the frame's size.
+ * Reads the fields of one received frame. Every length and count is checked against the remaining bytes before anything
+ * is allocated, so decoding allocates at most a small multiple of the frame's size. Not thread-safe.
  */
 public final class Input {
     private static final byte[] EMPTY = {};
@@ -178,12 +178,7 @@ public final class Input {
         return entries.build();
     }
 
-    /**
-     * Reads and validates the element count of a list.
-     *
-     * @param elementBytes the minimum size of an element
-     * @param maxCount the maximum count
-     */
+    /** Reads and validates the element count of a list whose elements take at least {@code elementBytes} each. */
     int count(int elementBytes, int maxCount) throws WireFormatException {
         int count = u31();
         if (count > maxCount || count > buffer.remaining() / elementBytes) {

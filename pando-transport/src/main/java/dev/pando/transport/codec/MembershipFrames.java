@@ -7,7 +7,7 @@ import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames for membership changes and leadership transfer: codes 48 to 63. */
+/** Encodes and decodes the frames for membership changes and leadership transfer: frame types 48 to 63. */
 final class MembershipFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(48, Packet.Join.class, MembershipFrames::write, MembershipFrames::join),

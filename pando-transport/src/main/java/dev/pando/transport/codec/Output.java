@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sink for encoded fields. {@link CountingOutput} only counts, so that a frame's length is known before its first
- * byte is written, and {@link BufferedOutput} writes. The same encoder drives both, so they cannot disagree.
+ * A sink for the encoded fields of a frame. {@link CountingOutput} only counts, so that a frame's length is known
+ * before its first byte is written, and {@link BufferedOutput} writes. The same encoder drives both, so they cannot
+ * disagree.
  */
 public interface Output {
     /** The maximum size of a {@link #text}, whose length field has 16 bits. */

@@ -7,7 +7,7 @@ import dev.pando.core.message.Message;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames for Raft messages: codes 16 to 31. */
+/** Encodes and decodes the frames for Raft messages: frame types 16 to 31. */
 final class RaftFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(16, Message.VoteRequest.class, RaftFrames::write, RaftFrames::voteRequest),

@@ -3,7 +3,7 @@ package dev.pando.transport.codec;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 
-/** Encodes the reason for a rejection, which several packets contain. */
+/** Encodes and decodes the reason for a rejection, which several packets contain. */
 final class RejectionField {
     private static final Packet.Refusal.Code[] CODES = Packet.Refusal.Code.values();
 

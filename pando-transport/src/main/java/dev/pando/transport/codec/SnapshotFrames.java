@@ -8,7 +8,7 @@ import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames for chunked snapshot transfer: codes 96 to 111. */
+/** Encodes and decodes the frames for chunked snapshot transfer: frame types 96 to 111. */
 final class SnapshotFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(96, Packet.SnapshotQuery.class, SnapshotFrames::write, SnapshotFrames::query),

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Encodes and decodes the status frames: codes 64 to 79. */
+/** Encodes and decodes the frames that request and report a member's status: frame types 64 to 79. */
 final class StatusFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(64, Packet.Status.class, StatusFrames::write, StatusFrames::status),

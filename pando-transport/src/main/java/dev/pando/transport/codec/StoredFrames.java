@@ -5,7 +5,7 @@ import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames with which a member recovers lost entries or its lost term: codes 112 to 127. */
+/** Encodes and decodes the frames with which a member repairs its corrupt log or vote file: frame types 112 to 127. */
 final class StoredFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(112, Packet.ReadStored.class, StoredFrames::write, StoredFrames::readStored),

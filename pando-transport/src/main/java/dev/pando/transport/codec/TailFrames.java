@@ -4,7 +4,7 @@ import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames that stream committed entries to a reader: codes 80 to 95. */
+/** Encodes and decodes the frames that stream committed entries to a reader: frame types 80 to 95. */
 final class TailFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(80, Packet.Tail.class, TailFrames::write, TailFrames::tail),

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a connection's queued packets, batching as many as possible into each write. One writer thread runs it. A
- * sender may write a small batch itself without blocking ({@link #flush}); the writer thread then writes whatever the
- * socket did not accept.
+ * thread that queues packets may write a small batch itself without blocking ({@link #flush}); the writer thread then
+ * writes whatever the socket did not accept.
  */
 final class ConnectionWriter {
     private static final int BUFFER_BYTES = 128 << 10;

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of connections that have not completed the handshake. At the limit, one of them is evicted:
- * rejecting the newest instead would let a few idle connections lock out every member. The victim comes from the
- * address with the most pending connections, so a flood mostly evicts itself. Among those, connections that have sent
- * nothing go first, and then the oldest. Thread-safe.
+ * Limits the number of connections that have not completed Pando's handshake on one listener. At the limit, one of them
+ * is evicted: rejecting the newest instead would let a few idle connections lock out every member. The victim comes
+ * from the address with the most pending connections, so a flood mostly evicts itself. Among those, connections that
+ * have sent nothing go first, and then the oldest. Thread-safe.
  */
 final class HandshakeSlots {
     private final int max;

@@ -25,7 +25,10 @@ import java.util.List;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Connects, performs the handshake and serves the connection. It runs on its own thread, which becomes the reader. */
+/**
+ * An outgoing connection: connects to a peer, performs the handshake and then receives packets. It runs on its own
+ * thread, which becomes the connection's reader.
+ */
 final class OutgoingConnection {
     private final TransportContext context;
     private final String address;

@@ -6,7 +6,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A rate-limited log for events that remote peers can cause, so that flooding the port cannot flood the log. */
+/**
+ * A rate-limited logger for events that remote peers can cause, so that flooding the port cannot flood the
+ * application's log output. Thread-safe.
+ */
 final class RateLimitedLog {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
     private static final long MIN_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection's outgoing packets, limited in bytes. Any thread may add. One consumer at a time takes all items and
- * reports when it is done: either the writer thread, which blocks for items, or a sender writing a small batch itself.
+ * reports when it is done: either the writer thread, which blocks for items, or a thread that has queued a small batch
+ * and writes it itself.
  */
 final class SendQueue {
 

@@ -12,7 +12,7 @@ import java.net.SocketException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
-/** Creates and configures all sockets. Stateless and thread-safe. */
+/** Creates and configures the transport's sockets. Stateless and thread-safe. */
 class Sockets {
     private static final int BACKLOG = 256;
 

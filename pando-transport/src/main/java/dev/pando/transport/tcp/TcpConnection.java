@@ -21,9 +21,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One end of a TCP connection. The reader thread, which also performed the handshake, is the only one that calls the
- * handler. The writer thread sends queued packets. The timer thread detects an unresponsive peer.
+ * {@link ConnectionHandler}. The writer thread sends queued packets. The timer thread detects an unresponsive peer.
  *
- * <p>Ending the connection sets the reason and closes the socket, which unblocks both threads. The first reason wins.
+ * <p>Ending the connection records a close reason and closes the socket, which unblocks the reader and the writer. The
+ * first reason wins.
  */
 final class TcpConnection implements Connection {
     private static final Logger LOG = LoggerFactory.getLogger(TcpConnection.class);

@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts connections on one address and tracks the admitted ones. One thread runs {@link #run}. */
+/** Accepts connections on one address, up to a limit, and tracks them. One thread runs {@link #run}. */
 final class TcpListener implements Transport.Listening {
     private static final Logger LOG = LoggerFactory.getLogger(TcpListener.class);
     private static final long MIN_BACKOFF_MS = 10;

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 
-/** Creates threads and waits for them to end. */
+/** Creates a transport's threads and waits for them to end. Thread-safe. */
 final class Threads {
     private final ThreadFactory factory;
     /** All live threads. Terminated ones are pruned whenever a thread is created. */

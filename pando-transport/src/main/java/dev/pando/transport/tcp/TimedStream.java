@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An output stream that tracks how long a write has been blocked. Large writes are split into chunks, so that a slow
- * reader is not mistaken for one that has stopped reading.
+ * reader is not mistaken for one that has stopped reading. One thread at a time writes; any thread may read the times.
  */
 final class TimedStream extends NonBlockingOutput {
     /** The chunk size, which is also what the JDK passes to one system call. */

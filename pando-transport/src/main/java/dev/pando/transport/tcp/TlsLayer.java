@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds TLS to a transport's connections. When the TLS files change, it closes connections whose peer is no longer
- * trusted. Thread-safe.
+ * Adds TLS to a transport's connections. When the certificate, key or CA file changes, it closes connections whose peer
+ * is no longer trusted. Thread-safe.
  */
 final class TlsLayer {
     private static final Logger LOG = LoggerFactory.getLogger(TlsLayer.class);

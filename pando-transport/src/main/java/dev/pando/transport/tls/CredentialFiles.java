@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Watches the TLS files and holds the last usable credentials loaded from them. Thread-safe. */
+/**
+ * Watches the certificate, key and CA files that {@link TlsOptions} names, and holds the last usable credentials loaded
+ * from them. Thread-safe.
+ */
 public final class CredentialFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialFiles.class);
 
@@ -46,7 +49,6 @@ public final class CredentialFiles {
         return options;
     }
 
-    /** Returns the credentials currently in use. */
     public Credentials current() {
         return current;
     }

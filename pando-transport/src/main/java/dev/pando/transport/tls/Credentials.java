@@ -16,7 +16,8 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of the TLS files: this side's certificate and key, and the trusted CAs. Immutable and thread-safe.
+ * TLS credentials as loaded at one time: this side's certificate and key, and the trusted CAs. Immutable and
+ * thread-safe.
  *
  * <p>Each connection gets its own SSL context, so that TLS sessions are never resumed: a resumed session could outlive
  * the CA or certificate that it began with.
@@ -133,12 +134,11 @@ public final class Credentials {
         return trust.trusts(peer.chain(), peer.wasDialled());
     }
 
-    /** Returns whether the certificate expires within the given time. */
     boolean expiresWithin(Duration time) {
         return Instant.now().plus(time).isAfter(certificate.getNotAfter().toInstant());
     }
 
-    /** Describes the credentials for the log. */
+    /** Describes the credentials for log messages. */
     @Override
     public String toString() {
         return "the certificate for " + PeerNames.of(certificate) + ", valid until "

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The names in a certificate.
+ * The names in an X.509 certificate, which show whether it belongs to a member or a client.
  *
  * @param subject the subject, for messages
  * @param alternatives the subject alternative names in {@code openssl} notation: {@code DNS:…}, {@code IP:…},

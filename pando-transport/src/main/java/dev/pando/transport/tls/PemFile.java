@@ -35,7 +35,6 @@ record PemFile(Path path, ByteBuffer content) {
 
     /** @param text the text between the BEGIN and END lines */
     record Block(String label, String text) {
-        /** Returns the block's decoded bytes. */
         byte[] decoded(Path path) throws UnusableFileException {
             try {
                 return Base64.getMimeDecoder().decode(text.strip());

@@ -2,7 +2,7 @@ package dev.pando.transport.tls;
 
 import dev.pando.transport.TlsOptions;
 
-/** The contents of the three TLS files at one time. Two instances are equal if the files did not change. */
+/** The contents of the certificate, key and CA files at one time. Equal instances mean that no file changed. */
 record PemFiles(PemFile certificate, PemFile key, PemFile authorities) {
 
     static PemFiles read(TlsOptions options) throws UnusableFileException {

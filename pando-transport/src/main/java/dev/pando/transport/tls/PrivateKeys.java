@@ -14,7 +14,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the private key of a certificate. The JDK supports only PKCS #8 ({@code PRIVATE KEY}), so the older
+ * Reads a certificate's private key from a PEM file. The JDK supports only PKCS #8 ({@code PRIVATE KEY}), so the older
  * {@code openssl} formats {@code RSA PRIVATE KEY} (PKCS #1, RFC 8017) and {@code EC PRIVATE KEY} (SEC 1, RFC 5915) are
  * converted to it.
  */

@@ -11,7 +11,6 @@ import java.security.cert.X509Certificate;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record TlsPeer(X509Certificate[] chain, boolean wasDialled) {
 
-    /** Returns the names in the peer's certificate. */
     public PeerNames names() {
         return PeerNames.of(chain[0]);
     }

@@ -6,7 +6,6 @@ import javax.net.ssl.SSLEngine;
 public final class TlsTasks {
     private TlsTasks() {}
 
-    /** Runs all pending tasks. */
     public static void run(SSLEngine engine) {
         Runnable task;
         while ((task = engine.getDelegatedTask()) != null) {

@@ -1,3 +1,6 @@
-/** TLS support that is independent of connections: PEM files, trust decisions, and roles in certificates. */
+/**
+ * TLS support that is independent of connections: reads PEM files, decides which peers to trust, and tells member
+ * certificates from client certificates.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.pando.transport.tls;

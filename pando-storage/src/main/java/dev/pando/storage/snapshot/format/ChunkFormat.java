@@ -4,9 +4,7 @@ import dev.pando.storage.checksum.Checksum;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/**
- * The format of a snapshot file after its header: content chunks followed by an end marker, each with a chunk header.
- */
+/** The layout of a snapshot file after its header: content chunks, then an end marker, each with a chunk header. */
 public final class ChunkFormat {
     /** The maximum uncompressed content of a chunk. */
     public static final int MAX_CONTENT_BYTES = 64 << 10;

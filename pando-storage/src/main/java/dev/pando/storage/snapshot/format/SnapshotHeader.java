@@ -65,7 +65,6 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
         return out.putInt(CRC_AT, Checksum.ofBlock(out, CRC_AT, length));
     }
 
-    /** Returns the checksum stored in an encoded header. */
     public static int crcIn(ByteBuffer encoded) {
         return encoded.getInt(CRC_AT);
     }

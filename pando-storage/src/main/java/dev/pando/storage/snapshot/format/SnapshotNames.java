@@ -21,9 +21,7 @@ public final class SnapshotNames {
     private SnapshotNames() {}
 
     /**
-     * A parsed snapshot file name.
-     *
-     * @param isSetAside whether the snapshot was marked as corrupt and is no longer read
+     * A parsed snapshot file name. A snapshot is <i>set aside</i> if it was marked as corrupt and is no longer read.
      */
     public record Named(String name, long index, long term, boolean isSetAside) {
         /** Checks that the snapshot found in the file is the one that this name describes. */

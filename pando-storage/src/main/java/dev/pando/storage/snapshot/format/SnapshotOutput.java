@@ -44,7 +44,6 @@ public final class SnapshotOutput implements AutoCloseable {
         put(encoded);
     }
 
-    /** Returns the number of bytes written to the file so far. */
     public long position() {
         return position;
     }

@@ -164,7 +164,6 @@ public final class IncomingSnapshot {
         return complete;
     }
 
-    /** Returns whether the transfer can continue. */
     public synchronized boolean isUsable() {
         return failure == null && !closed;
     }
@@ -286,7 +285,6 @@ public final class IncomingSnapshot {
         disk.delete(folder.resolve(SnapshotNames.INCOMING_STATE));
     }
 
-    /** Deletes the received data. */
     public synchronized void discard() throws IOException {
         close();
         delete(disk, folder);

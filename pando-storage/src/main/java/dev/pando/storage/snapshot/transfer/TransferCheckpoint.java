@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoint file of a snapshot transfer. It identifies the snapshot, and holds two alternately written marks that
- * record how many bytes are durable. A mark is written after the fsync that it describes, so any mark that reaches the
- * disk is true. Not thread-safe; {@link IncomingSnapshot} guards it.
+ * The checkpoint file of a snapshot transfer. It identifies the snapshot, and holds two alternately written records,
+ * called marks, of how many bytes are durable. A mark is written after the fsync that it describes, so any mark that
+ * reaches the disk is true. Not thread-safe; {@link IncomingSnapshot} guards it.
  */
 public final class TransferCheckpoint implements AutoCloseable {
     private static final int FORMAT = 1;

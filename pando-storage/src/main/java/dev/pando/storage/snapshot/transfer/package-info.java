@@ -1,4 +1,4 @@
-/** Receives a peer's snapshot. */
+/** Receives a snapshot from a peer into a file, chunk by chunk, and verifies it. */
 @NullMarked
 package dev.pando.storage.snapshot.transfer;
 

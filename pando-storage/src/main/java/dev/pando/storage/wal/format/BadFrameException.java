@@ -1,7 +1,8 @@
 package dev.pando.storage.wal.format;
 
 /**
- * Thrown when bytes do not form a complete, valid frame. The caller decides whether that is a torn write or corruption.
+ * Thrown when bytes of a log segment do not form a complete, valid frame. The caller decides whether that is a torn
+ * write or corruption.
  */
 public final class BadFrameException extends Exception {
     private static final long serialVersionUID = 1L;

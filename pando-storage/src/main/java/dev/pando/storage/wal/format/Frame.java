@@ -10,13 +10,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A frame read from a segment, with its header verified. Valid until its cursor advances; the entries that it returns
- * are copies and stay valid.
+ * A frame (the unit in which a log segment is written) read from disk, with its header verified. Valid until its
+ * {@link FrameCursor} advances; the entries that it returns are copies and stay valid.
  *
- * @param header the frame's header
  * @param crc the checksum that the next frame chains to
  * @param offset the frame's offset in the file
- * @param key the segment's key
  * @param window a buffer that holds the whole frame
  * @param at the frame's position in that buffer
  */

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a segment's frames sequentially through a sliding buffer. Validates lengths before allocating memory for them.
- * Not thread-safe.
+ * Reads a log segment's frames sequentially through a sliding buffer. Validates lengths before allocating memory for
+ * them. Not thread-safe.
  */
 public final class FrameCursor {
     /** The default size of one read, which suits a scan of a whole segment. */
@@ -42,12 +42,10 @@ public final class FrameCursor {
                 .limit(0);
     }
 
-    /** Returns the offset of the next frame. */
     public long position() {
         return position;
     }
 
-    /** Sets the offset from which {@link #next} reads. */
     public void moveTo(long newPosition) {
         position = newPosition;
     }

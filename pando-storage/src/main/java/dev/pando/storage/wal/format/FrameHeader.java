@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a frame, which is the unit in which a segment is written. The header is followed by a directory with
- * the length and checksum of each entry. A corrupt entry can therefore still be identified by index, term and checksum,
- * and the entries after it can still be found.
+ * The header of a frame, which is the unit in which a log segment is written. The header is followed by the frame's
+ * <i>directory</i>, a table with the length and checksum of each entry. A corrupt entry can therefore still be
+ * identified by index, term and checksum, and the entries after it can still be found.
  *
  * @param type the frame's type
  * @param length the frame's size in bytes, including header and directory but not alignment padding
@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param term the term of all entries in the frame; 0 if there are none
  * @param termBefore the term of the entry at {@code firstIndex - 1}; 0 if there is none
  * @param timeBeforeMs the replicated time of that entry
- * @param syncMark the file offset below which everything was durable before this frame was written. In a repair frame,
- *     this field instead holds the checksum of the last frame that it replaces, which the next frame chains to
+ * @param syncMark the file offset below which everything was durable before this frame was written. In a repair frame
+ *     ({@link FrameType#MENDED}), this field instead holds the checksum of the last frame that it replaces, which the
+ *     next frame chains to
  * @param commitIndex the commit index known at the time of writing; at most the log's last index after this frame
  * @param voteVersion the durable version of the {@link VoteFile} at the time of writing. It also grows each time the
  *     store is opened, so frames from two runs never form a chain by chance

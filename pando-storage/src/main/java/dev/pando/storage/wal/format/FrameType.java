@@ -1,6 +1,6 @@
 package dev.pando.storage.wal.format;
 
-/** The type of a frame. The codes are part of the on-disk format and never change. */
+/** The type of a frame in a log segment. Its numeric code is part of the on-disk format and never changes. */
 public enum FrameType {
     /** Appends entries, all of one term. */
     ENTRIES(1),

@@ -12,8 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a sealed segment's index in a separate file, so that opening a log need not read every segment. The file is
- * derived data: it is not fsynced, and it is rebuilt if it is missing, torn or belongs to another segment.
+ * Stores a sealed segment's {@link SegmentIndex} in a separate file, so that opening a log need not read every segment.
+ * The file is derived data: it is not fsynced, and it is rebuilt if it is missing, torn or belongs to another segment.
  */
 public final class IndexFile {
     private static final long MAGIC = 0x50414e444f494458L; // "PANDOIDX"

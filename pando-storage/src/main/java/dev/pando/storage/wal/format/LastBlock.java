@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The used part of the block in which a segment's last frame ends. It is copied from verified frames and not re-read
- * when the block is rewritten with new data, because a bit flipped during that read would overwrite good data.
+ * The used part of the disk block in which a segment's last frame ends, which the next append writes again. It is
+ * copied from verified frames and not re-read, because a bit flipped in that read would overwrite good data. Not
+ * thread-safe.
  */
 public final class LastBlock {
     private final byte[] bytes = new byte[Disk.BLOCK_BYTES];

@@ -4,7 +4,7 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.LogEntry;
 
 /**
- * The end of a log at some moment.
+ * Identifies the last entry of a Raft log, or of a prefix of one.
  *
  * @param index the index of the last entry; 0 for an empty log
  * @param term the term of that entry; 0 for an empty log

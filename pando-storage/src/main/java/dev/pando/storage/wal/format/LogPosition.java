@@ -1,7 +1,7 @@
 package dev.pando.storage.wal.format;
 
 /**
- * A physical position in the log, below which everything was once durable. It only moves forward.
+ * A byte position in the log's segment files, below which everything was once durable. It only moves forward.
  *
  * @param sequence the segment's sequence number; 0 for none
  * @param offset the offset in that segment's file

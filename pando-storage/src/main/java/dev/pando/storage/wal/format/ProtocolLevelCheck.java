@@ -6,8 +6,9 @@ import dev.pando.storage.UnknownFormatException;
 import java.nio.file.Path;
 
 /**
- * Checks the protocol level that a log's configurations have reached. Entries after a configuration may use features of
- * its level, so a member that does not support the level cannot apply them, even if it can decode them.
+ * Checks that a member supports the protocol level (feature version) that its log's configurations have reached.
+ * Entries after a configuration may use features of its level, so a member that does not support the level cannot apply
+ * them, even if it can decode them.
  */
 public final class ProtocolLevelCheck {
     private ProtocolLevelCheck() {}
@@ -15,7 +16,6 @@ public final class ProtocolLevelCheck {
     /**
      * Rejects a log whose protocol level is higher than the member supports.
      *
-     * @param log the log's directory
      * @param configurations all configuration entries in the log
      * @param snapshot the configuration of the snapshot, if there is one
      * @param highest the highest level that the member supports

@@ -8,8 +8,7 @@ import java.nio.file.Path;
 /**
  * The in-memory metadata of a sealed segment, one that is no longer appended to.
  *
- * @param path the segment's file
- * @param header its header, without the configuration, to save memory
+ * @param header the header, without the configuration, to save memory
  * @param firstFrame the offset of its first frame
  * @param end the offset at which its last frame ends
  * @param lastCrc the checksum of its last frame, or of its header if it has no frames

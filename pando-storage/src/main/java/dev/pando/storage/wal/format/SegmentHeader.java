@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header at the start of a segment. It is made durable before the segment gets its final name, so a segment without
- * a valid header is corrupt, never partially created.
+ * The header at the start of a log segment. It is made durable before the segment gets its final name, so a segment
+ * without a valid header is corrupt, never partially created.
  *
  * <p>A header also implies two things: entries in earlier segments from {@code firstIndex} onwards are truncated, and
  * all data in earlier segments was durable before the header was written.
@@ -169,7 +169,6 @@ public record SegmentHeader(
         return out;
     }
 
-    /** Returns the checksum stored in an encoded header. */
     public static int crcIn(ByteBuffer encoded) {
         return encoded.getInt(CRC_AT);
     }

@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A sparse index of a segment's live entries, with an index point about every 32 KiB. A point covers the entries up to
- * the next point. A truncation always starts a new point, so a lookup finds the newest copy of an entry and never a
- * truncated one. Also records the segment's terms and configuration entries. Not thread-safe.
+ * A sparse map from entry index to file offset for a segment's live (not truncated) entries, with an index point about
+ * every 32 KiB. A point covers the entries up to the next point. A truncation always starts a new point, so a lookup
+ * finds the newest copy of an entry and never a truncated one. Also records the segment's terms and configuration
+ * entries. Not thread-safe.
  */
 public final class SegmentIndex {
     /** The normal distance between points. A read skips at most this many bytes plus one frame. */

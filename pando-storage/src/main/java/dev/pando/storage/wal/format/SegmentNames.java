@@ -3,7 +3,7 @@ package dev.pando.storage.wal.format;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The file names in a log's directory. */
+/** The names of the segment files and index files in a log's directory. */
 public final class SegmentNames {
     private static final String LOG = ".log";
     private static final String INDEX_FILE = ".idx";

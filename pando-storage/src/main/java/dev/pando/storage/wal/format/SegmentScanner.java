@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans and verifies a segment's frames from the start, up to the first invalid frame or the limit. Not thread-safe.
+ * Scans and verifies a segment's frames from the start, up to the first invalid frame or a given offset, and builds the
+ * segment's {@link SegmentIndex}. Not thread-safe.
  */
 public final class SegmentScanner {
 
@@ -91,7 +92,6 @@ public final class SegmentScanner {
         cursor.moveTo(index.endOffset());
     }
 
-    /** Returns the index of the frames scanned so far. */
     public SegmentIndex index() {
         return index;
     }

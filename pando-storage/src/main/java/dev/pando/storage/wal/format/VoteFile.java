@@ -208,11 +208,7 @@ public final class VoteFile implements AutoCloseable {
         write(current.state(), log);
     }
 
-    /**
-     * Makes a new state durable, using two fsyncs.
-     *
-     * @param log how far the log is durable
-     */
+    /** Makes a new state durable, using two fsyncs. {@code log} is how far the log is durable. */
     public void save(HardState state, LogPosition log) throws IOException {
         checkMaySave(state);
         write(state, log);

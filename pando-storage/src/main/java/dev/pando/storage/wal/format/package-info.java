@@ -1,4 +1,4 @@
-/** Encodes and decodes the log's files. */
+/** Encodes and decodes the write-ahead log's files: segments, their index files, and the vote file. */
 @NullMarked
 package dev.pando.storage.wal.format;
 

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The contents of the newest segment, which end either in zeros or in a write torn by a crash.
+ * The contents of a log's newest segment at start-up, which end either in zeros or in a write torn by a crash.
  *
  * @param scan the finished scan of all valid frames
  * @param durableUpTo the offset below which everything is known to have been fsynced

@@ -11,7 +11,10 @@ import dev.pando.storage.wal.format.SegmentKey;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Makes the end of a recovered log safe to append to. Can be run again after a crash at any point. */
+/**
+ * Makes the end of a recovered log safe to append to, by erasing a write that a crash tore. Runs on the thread that
+ * opens the log, and can be run again after a crash at any point.
+ */
 public final class TornWriteCleaner {
 
     private TornWriteCleaner() {}

@@ -1,4 +1,4 @@
-/** Crash recovery at start-up. */
+/** Recovers the write-ahead log at start-up: finds its segments, and tells a torn write from corruption. */
 @NullMarked
 package dev.pando.storage.wal.recovery;
 

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Discards corrupt entries that this member's snapshot covers, so that the log starts after the snapshot. Used when all
- * corruption is covered, or the corrupt entries after the snapshot have been fetched from other members. Runs on the
- * caller's thread.
+ * Discards corrupt log entries that this member's snapshot covers, so that the log starts after the snapshot. Used when
+ * all corruption is covered, or the corrupt entries after the snapshot have been fetched from other members. Runs on
+ * the caller's thread.
  */
 record CorruptPrefixDropper(LogDirectory directory, CorruptionMap log) {
     /** @return false if the segment that holds the next entry has no space to be rewritten; nothing was then changed */

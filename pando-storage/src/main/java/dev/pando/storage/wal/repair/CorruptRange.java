@@ -8,10 +8,8 @@ import java.util.List;
 /** A byte range of a segment whose entries cannot be read, with everything that is still known about them. */
 sealed interface CorruptRange {
 
-    /** Returns the file offset at which the range starts. */
     long offset();
 
-    /** Returns the file offset at which the range ends. */
     long endOffset();
 
     /** Returns the first missing index; {@link #lastIndex} + 1 if only a truncation is missing. */

@@ -22,8 +22,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of scanning a closed log for corruption: its segments, their corrupt ranges, and access to the readable
- * entries. Not thread-safe.
+ * The result of a corruption scan of a log under offline repair: its segments, their corrupt ranges, and access to the
+ * readable entries. Not thread-safe.
  */
 final class CorruptionMap {
     private final LogDirectory directory;
@@ -182,7 +182,6 @@ final class CorruptionMap {
         return sealed != null && range.offset() == sealed.firstFrame() && range.endOffset() == sealed.end();
     }
 
-    /** Returns the position that this member's snapshot covers. */
     SnapshotPoint snapshot() {
         return snapshot;
     }

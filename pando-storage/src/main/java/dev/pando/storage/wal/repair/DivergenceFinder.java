@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the entries to request for the next corrupt range, and finds the point at which another member's log diverges
- * from this one. After a mismatch it moves the request back, or widens it. Each repair step needs a new instance. Not
- * thread-safe.
+ * Chooses the entries to request from another member for the next corrupt range of a log under offline repair, and
+ * finds the point at which that member's log diverges from this one. After a mismatch it moves the request back, or
+ * widens it. Each repair step needs a new instance. Not thread-safe.
  */
 final class DivergenceFinder {
     /**

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Recovers the entries of a frame whose header alone is corrupt. The records are still at their expected offsets, and
- * each carries its own index, term and checksum.
+ * Recovers the entries of a frame whose header alone is corrupt. The entries' encoded records are still at their
+ * expected offsets, and each carries its own index, term and checksum. Stateless.
  */
 final class FrameReconstructor {
     private FrameReconstructor() {}

@@ -13,8 +13,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the fields of a corrupt segment header from the segment's frames. If the salt is not known from elsewhere, it
- * is computed from the first frame's checksum and confirmed against the second frame.
+ * Derives the fields of a corrupt segment header from the segment's frames. If the checksum salt is not known from
+ * elsewhere, it is computed from the first frame's checksum and confirmed against the second frame.
  *
  * @param key the key under which the segment's frames verify
  * @param first the first frame's header

@@ -12,7 +12,7 @@ import java.util.Objects;
 /**
  * Rebuilds a sealed segment that is completely lost, so that it ends where its successor's header says. The entries may
  * not fit if several segments were lost or the end is unknown; the successor's header is then first rewritten with a
- * new end.
+ * new end. Runs on the caller's thread.
  */
 record LostSegmentRebuilder(LogDirectory directory, CorruptionMap log) {
     /**

@@ -22,12 +22,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs a closed log's segments in place, one range at a time. A crash at any point keeps the progress made. See
- * {@code docs/reference/storage-format.md}.
+ * Repairs a log's segments in place before the log is opened, one range at a time. A crash at any point keeps the
+ * progress made. See {@code docs/reference/storage-format.md}.
  *
- * <p>Entries from another member are accepted only if they are provably the original ones. A single record is matched
- * by its checksum. Whole frames are matched by the terms of their last entry and of the entry before them, since logs
- * with the same entry at an index are identical up to that index (the Log Matching Property, §3.5).
+ * <p>Entries from another member are accepted only if they are provably the original ones. A single corrupt entry is
+ * matched by its checksum. Whole frames are matched by the terms of their last entry and of the entry before them,
+ * since logs with the same entry at an index are identical up to that index (the Log Matching Property, §3.5).
  *
  * <p>Not thread-safe.
  */
@@ -55,7 +55,6 @@ public final class OfflineLogRepair implements LogRepair {
     /**
      * Scans and verifies a whole log. Changes nothing.
      *
-     * @param groupFolder the group's directory
      * @throws CorruptLogException if the corruption cannot be repaired from other members
      */
     public static OfflineLogRepair scan(Disk disk, Path groupFolder, long group, LogOptions options)

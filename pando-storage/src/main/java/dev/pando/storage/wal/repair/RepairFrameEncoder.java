@@ -11,8 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes entries as repair frames that exactly fill a corrupt range, so that nothing else in the segment changes. Uses
- * as few frames as possible. The original entries always fit, because they were stored in at least as many frames.
+ * Encodes entries as repair frames ({@link FrameType#MENDED}) that exactly fill a corrupt range, so that nothing else
+ * in the segment changes. Uses as few frames as possible. The original entries always fit, because they were stored in
+ * at least as many frames. Runs on the caller's thread.
  */
 final class RepairFrameEncoder {
     /** The maximum size of a padding frame. The last one may be twice as large. */

@@ -12,10 +12,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a complete segment from known entries. The segment is made durable and then atomically renamed into place.
+ * Writes a complete segment file during offline repair. The segment is made durable and then atomically renamed into
+ * place. Runs on the caller's thread.
  *
  * @param header the header to write; the file may become larger than it says
- * @param entries the segment's entries
  */
 record RepairSegmentWriter(SegmentHeader header, List<LogEntry> entries) {
 

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads what is intact in a log under offline repair, to serve other members and to find them. {@link LogRepair}
- * documents the methods. Runs on the caller's thread.
+ * Reads what is intact in a log under offline repair, to serve entries to other members and to find their addresses.
+ * {@link LogRepair} documents the methods. Runs on the caller's thread.
  */
 record SalvageReader(CorruptionMap log) {
     List<LogEntry> read(long from, long to, int maxBytes) throws IOException {

@@ -6,11 +6,9 @@ import dev.pando.storage.wal.format.SegmentIndex;
 import java.nio.file.Path;
 
 /**
- * The segment that is being appended to.
+ * The log segment that is being appended to.
  *
- * @param path the segment's file
  * @param file the open file; this record holds one reference to it
- * @param header the segment's header
  * @param firstFrame the offset of its first frame
  * @param index the index of its durable frames; guarded by the {@link SegmentChain}
  */

@@ -11,11 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Locates a group's log, vote file and snapshots. Holds no open files.
- *
- * @param groupFolder the group's directory
- */
+/** Locates a group's log, vote file and snapshots. Holds no open files. */
 public record LogDirectory(Disk disk, Path groupFolder, long group, LogOptions options) {
     /** Returns the directory that holds the segments. */
     public Path path() {

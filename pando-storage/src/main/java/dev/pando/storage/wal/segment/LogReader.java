@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads entries by index, using one disk read per about 64 KiB, or per larger entry. Thread-safe. */
+/** Reads log entries by index, with one disk read per about 64 KiB or per larger entry. Thread-safe. */
 public final class LogReader {
     /** Covers the span between two index points, unless that is one large entry or mostly truncated entries. */
     private static final int WINDOW_BYTES = SegmentIndex.INTERVAL_BYTES + 2 * FrameHeader.MAX_SHARED_BYTES;
@@ -31,7 +31,6 @@ public final class LogReader {
     private final SegmentChain chain;
     private final SealedSegmentCache sealedSegments;
 
-    /** The current terms of the whole log. */
     private final TermIndex terms;
 
     public LogReader(Disk disk, SegmentChain chain, SealedSegmentCache sealedSegments, TermIndex terms) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The segments that make up the log: the sealed ones, then the active one. Locates the newest copy of an entry. The log
- * writer updates it after each change is durable; any thread may read it.
+ * writer thread updates it after each change is durable; any thread may read it.
  */
 public final class SegmentChain {
     /** Ascending and contiguous: each segment's limit is the next one's first index. */
@@ -32,23 +32,14 @@ public final class SegmentChain {
         this.active = active;
     }
 
-    /**
-     * A sealed segment and its successor.
-     *
-     * @param next the next segment's header, without the configuration
-     */
+    /** A sealed segment and the header of its successor, without the configuration. */
     public record Sealed(SealedSegment segment, SegmentHeader next) {}
 
-    /** The location of an entry. */
     sealed interface Location {}
 
     record InSealed(SealedSegment segment) implements Location {}
 
-    /**
-     * A location in the active segment.
-     *
-     * @param file the open file, which the caller must release
-     */
+    /** A location in the active segment. The caller must release the file. */
     record InActive(RefCountedFile file, Path path, SegmentKey key, SegmentIndex.Span span) implements Location {}
 
     /** Returns the end of the log before the first stored entry. */

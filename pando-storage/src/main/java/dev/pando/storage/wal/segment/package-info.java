@@ -1,4 +1,4 @@
-/** Tracks the log's open segments and reads entries from them. */
+/** Tracks the segment files of an open write-ahead log, and reads entries from them. */
 @NullMarked
 package dev.pando.storage.wal.segment;
 

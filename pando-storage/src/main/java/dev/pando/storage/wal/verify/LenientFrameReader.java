@@ -10,7 +10,7 @@ import java.io.IOException;
 
 /**
  * Reads a segment's frames in order, skipping over invalid bytes. The checksum alone identifies a frame: it is seeded
- * with the segment's salt, so no other data passes as a frame at any offset.
+ * with the segment's salt, so no other data passes as a frame at any offset. Stateless.
  */
 final class LenientFrameReader {
 

@@ -17,7 +17,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the sealed segments and then the snapshot. Skips files that are deleted in the meantime. Not thread-safe.
+ * The {@link Scrub} of an open log: verifies its sealed segments and then the current snapshot. Skips files that are
+ * deleted in the meantime. Not thread-safe.
  */
 public final class LogScrubber implements Scrub {
     private static final int CHUNK_BYTES = 256 << 10;
@@ -34,7 +35,6 @@ public final class LogScrubber implements Scrub {
     /** The file being verified; null between files. */
     private @Nullable Checked checked;
 
-    /** A file being verified. */
     private interface Checked extends AutoCloseable {
         /** Verifies the next chunk and returns its size; 0 at the end. */
         long verifyNext() throws IOException;

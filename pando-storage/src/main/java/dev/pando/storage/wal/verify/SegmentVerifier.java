@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies one segment, however corrupt it is. If the header is corrupt, it tries the salt stored there and then the
- * salt in the index file; a frame that verifies confirms the salt. Not thread-safe.
+ * Verifies one log segment, however corrupt it is. If the header is corrupt, it tries the checksum salt stored there
+ * and then the salt in the index file; a frame that verifies confirms the salt. Not thread-safe.
  */
 public final class SegmentVerifier {
     private static final int MAX_FINDINGS = 100;
@@ -81,7 +81,6 @@ public final class SegmentVerifier {
         this.sequence = sequence;
     }
 
-    /** Verifies a whole segment. */
     public static SegmentVerifier of(Disk disk, Path directory, long group, long sequence) throws IOException {
         SegmentVerifier verifier = new SegmentVerifier(disk, SegmentNames.log(directory, sequence), group, sequence);
         try (Disk.File file = SegmentFile.toRepair(disk, verifier.path)) {

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Plans a batch's frames, and new segments where the active one is full. The plan is made before anything is written,
- * so that disk space for the whole batch can be secured first.
+ * Splits a batch of log writes into frames, and adds new segments where the active one is full. This precedes any
+ * write, so that disk space for the whole batch can be reserved first. Runs on the log writer thread.
  */
 final class BatchLayout {
     /** The size of a frame without entries. */
@@ -23,18 +23,10 @@ final class BatchLayout {
     /** Truncates the active segment's entries from this index onwards. */
     record Truncate(long fromIndex) implements Step {}
 
-    /**
-     * Starts a new segment, which also truncates entries from its first index onwards.
-     *
-     * @param minBytes the segment's minimum size
-     */
+    /** Starts a new segment of at least {@code minBytes}, which also truncates entries from its first index onwards. */
     record Roll(long firstIndex, long minBytes) implements Step {}
 
-    /**
-     * Resets the log to the batch's snapshot, in a new segment.
-     *
-     * @param minBytes the segment's minimum size
-     */
+    /** Resets the log to the batch's snapshot, in a new segment of at least {@code minBytes}. */
     record Restart(long minBytes) implements Step {}
 
     /** Writes a frame with the batch's entries from position {@code from}, inclusive, to {@code to}, exclusive. */

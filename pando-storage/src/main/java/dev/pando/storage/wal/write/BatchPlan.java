@@ -13,8 +13,8 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The net effect of a batch: the latest term and vote, a restart or one truncation, and the entries after it. Entries
- * that the same batch truncates again are never written.
+ * The net effect of a batch of {@link Ready.Persist} steps: the latest term and vote, a reset of the log to a snapshot
+ * or one truncation, and the entries after it. Entries that the same batch truncates again are never written.
  *
  * @param hardState the term and vote; null if the batch has none
  * @param restart the snapshot that replaces the log; null for none

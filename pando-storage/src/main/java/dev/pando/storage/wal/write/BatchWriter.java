@@ -36,8 +36,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes batches of restarts, truncations and entries. Secures disk space for a whole batch before writing any of it.
- * Owns the in-memory state needed to append to the log. Runs on the log writer thread.
+ * Writes batches to the log's segments: resets to a snapshot, truncations and entries. Reserves disk space for a whole
+ * batch before writing any of it. Owns the in-memory state needed to append. Runs on the log writer thread.
  */
 public final class BatchWriter {
     /**
@@ -93,7 +93,7 @@ public final class BatchWriter {
                 Math.max(found.tail().scan().commitIndex(), snapshots.point().index());
     }
 
-    /** A batch for which disk space has been secured. */
+    /** A batch for which disk space has been reserved. */
     public final class Prepared {
         private final BatchPlan batch;
         private final List<BatchLayout.Step> steps;
@@ -109,11 +109,7 @@ public final class BatchWriter {
                     batch.truncateFrom() > 0 ? endAt(batch.truncateFrom() - 1) : end; // unused with a restart
         }
 
-        /**
-         * Makes the batch durable.
-         *
-         * @param voteVersion the durable version of the vote file
-         */
+        /** Makes the batch durable. {@code voteVersion} is the durable version of the vote file. */
         public void write(long voteVersion) throws IOException {
             commitIndex = batch.commitIndex();
             if (batch.truncateFrom() > 0) {
@@ -163,7 +159,7 @@ public final class BatchWriter {
     }
 
     /**
-     * Secures disk space for a batch, without writing it.
+     * Reserves disk space for a batch, without writing it.
      *
      * @throws StorageFullException if the disk is full
      */
@@ -207,8 +203,8 @@ public final class BatchWriter {
     }
 
     /**
-     * Returns whether to leave a sparse active segment early because a preallocated one is ready, in which small fsyncs
-     * are faster. The unused part of the sparse segment takes no disk space.
+     * Returns whether to leave a sparse active segment early because a preallocated one is ready, in which fsyncs of
+     * few bytes are faster. The unused part of the sparse segment takes no disk space.
      */
     private boolean shouldRollEarly(BatchPlan batch) {
         return space.isSparse()
@@ -343,11 +339,7 @@ public final class BatchWriter {
         delete(obsolete);
     }
 
-    /**
-     * Deletes the segments that the current snapshot covers, oldest first.
-     *
-     * @param upTo the last index that may be deleted
-     */
+    /** Deletes the segments that the current snapshot covers, oldest first, keeping all entries after {@code upTo}. */
     public void compact(long upTo) throws IOException {
         if (snapshots.isDamaged()) {
             return; // an older snapshot may replace it

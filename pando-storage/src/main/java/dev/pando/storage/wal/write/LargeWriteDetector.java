@@ -1,6 +1,9 @@
 package dev.pando.storage.wal.write;
 
-/** Tracks whether recent fsyncs are large enough to skip zero-filling new segments. Used by the log writer thread. */
+/**
+ * Tracks whether recent fsyncs wrote enough bytes each that zero-filling new segments costs more than it saves. Used by
+ * the log writer thread.
+ */
 final class LargeWriteDetector {
     /** The number of fsyncs averaged. A window ends early once it has enough bytes to count as large. */
     private static final int WINDOW = 64;

@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates spare segment files, filled with zeros and fsynced: in the background if possible, otherwise on demand.
- * Filling the space before entries are accepted into it detects a full disk while no data is at risk. While writes are
- * large and the disk has plenty of space, spares are sparse files of the same length instead. Thread-safe.
+ * Creates spares, the files that will become log segments, filled with zeros and fsynced: in the background if
+ * possible, otherwise on demand. Filling the space before entries are accepted into it detects a full disk while no
+ * data is at risk. While each fsync writes many bytes ({@link LargeWriteDetector}) and the disk has plenty of space,
+ * spares are sparse files of the same length instead. Thread-safe.
  */
 public final class SegmentPreallocator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentPreallocator.class);
@@ -63,7 +64,7 @@ public final class SegmentPreallocator implements AutoCloseable {
 
     private boolean closed; // guarded by this
 
-    /** Whether fsyncs are so large that zero-filling costs more than allocating space on each write. */
+    /** Whether each fsync writes so many bytes that zero-filling costs more than allocating space on each write. */
     private boolean areWritesLarge; // guarded by this
 
     /**
@@ -84,11 +85,7 @@ public final class SegmentPreallocator implements AutoCloseable {
     private long nextNumber; // guarded by this
     private @Nullable IOException failure; // guarded by this
 
-    /**
-     * A file of zeros that is not yet a segment.
-     *
-     * @param isFilled whether all of its disk space is allocated
-     */
+    /** A file of zeros that is not yet a segment. It is <i>filled</i> if all of its disk space is allocated. */
     public record Spare(Path path, long bytes, boolean isFilled) {}
 
     public SegmentPreallocator(Disk disk, Path directory, LogOptions options) {
@@ -128,7 +125,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         areWritesLarge = condition;
     }
 
-    /** Returns whether a filled spare is ready and recent fsyncs are small. */
+    /** Returns whether a filled spare is ready and recent fsyncs wrote few bytes each. */
     synchronized boolean isPreallocatedSpareWanted() {
         return !areWritesLarge && !ready.isEmpty() && ready.getFirst().isFilled();
     }
@@ -221,11 +218,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         }
     }
 
-    /**
-     * Zero-fills part of a sparse segment.
-     *
-     * @return the offset up to which space was allocated
-     */
+    /** Zero-fills part of a sparse segment, and returns the offset up to which space was allocated. */
     long fill(Disk.File file, long from, long to) throws IOException {
         long at = from;
         try {

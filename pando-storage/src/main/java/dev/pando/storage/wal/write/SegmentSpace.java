@@ -25,7 +25,6 @@ final class SegmentSpace {
         this.spares = spares;
     }
 
-    /** Switches to a new active segment. */
     void moveTo(SegmentPreallocator.Spare spare) {
         isSparse = !spare.isFilled();
         allocatedUpTo = isSparse ? 0 : spare.bytes();
@@ -40,7 +39,7 @@ final class SegmentSpace {
     }
 
     /**
-     * Secures disk space for a write.
+     * Reserves disk space for a write.
      *
      * @param bytes the segment's size
      * @param nextBlock the offset of the first completely unused block

@@ -5,7 +5,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.LogStore;
 import java.util.List;
 
-/** A store's I/O counters. Updated by the log writer, and readable from any thread. */
+/** A log store's I/O counters. Updated by the log writer thread, and readable from any thread. */
 public final class WriteCounts {
     private long writes; // all guarded by this
     private long syncs;

@@ -1,4 +1,4 @@
-/** Appends to the log, rolls segments and fsyncs. */
+/** Appends to the write-ahead log: lays out frames, preallocates and starts new segments, and fsyncs. */
 @NullMarked
 package dev.pando.storage.wal.write;
 
