@@ -2,7 +2,10 @@ package dev.pando;
 
 import java.util.random.RandomGenerator;
 
-/** The deterministic context of a command, identical on every member. Valid only while the command is being applied. */
+/**
+ * The log index, time and random generator that a state machine may use while it applies a command. They are identical
+ * on every member, and valid only while the command is being applied.
+ */
 public interface CommandContext {
 
     /** Returns the command's log index. Indexes increase from command to command, possibly with gaps. */

@@ -3,8 +3,9 @@ package dev.pando;
 import java.util.Optional;
 
 /**
- * The current snapshot and the entries after it, from which a consumer can rebuild its state and then follow the log.
- * Read the snapshot's events first, then {@link #entries}, which continue indefinitely.
+ * A member's current snapshot and the log entries after it, from which the application can rebuild its state and then
+ * follow the log. First read the snapshot's events (the records passed to {@link Log#compact}), then {@link #entries},
+ * which continue indefinitely.
  */
 public interface Replay extends AutoCloseable {
 

@@ -3,7 +3,7 @@ package dev.pando;
 import java.util.List;
 
 /**
- * The membership of a cluster. Each member appears once.
+ * The membership of a cluster (a configuration, in Raft's terms). Each member appears once.
  *
  * <p>While several voters change at once (joint consensus), {@code voters} lists both the old and the new voters,
  * because decisions need a majority of the old <em>and</em> of the new ones until the change completes. Members that

@@ -32,8 +32,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 
 /**
- * Interprets the lines of {@code pando shell}. Offers the remote commands, all bound to one cluster, and a few
- * shell-only commands. Not thread-safe.
+ * Interprets the command lines that a user types in {@code pando shell}. Offers the commands that talk to a running
+ * cluster, all bound to one cluster, and a few shell-only commands. Not thread-safe.
  */
 final class Shell implements AutoCloseable {
     private final CliContext environment;

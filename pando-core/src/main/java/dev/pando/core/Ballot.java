@@ -4,8 +4,8 @@ import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current term and vote (figure 3.1), and how much of that state is durable. Messages of a term are held back until
- * {@link #isDurable()}.
+ * The current term and vote (figure 3.1), and how much of that state is durable. The member sends no message of a term
+ * until {@link #isDurable()}, except for pre-votes.
  */
 final class Ballot extends ByValue {
     /** The latest term seen and the vote cast in it. The term never decreases; a vote never changes within its term. */

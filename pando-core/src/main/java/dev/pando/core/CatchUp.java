@@ -1,8 +1,8 @@
 package dev.pando.core;
 
 /**
- * Tracks a learner's catch-up in rounds (§4.2.1). A round ends when the learner has everything that the leader had when
- * the round began. A round no longer than an election timeout shows that the learner is keeping up.
+ * Tracks, on the leader, a learner's catch-up in rounds (§4.2.1). A round ends when the learner has everything that the
+ * leader had when the round began. A round no longer than an election timeout shows that the learner is keeping up.
  */
 final class CatchUp extends ByValue {
     /** The leader's last index when the round began, 0 before the first. */

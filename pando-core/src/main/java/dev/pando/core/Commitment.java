@@ -31,7 +31,9 @@ final class Commitment {
         return progress == null || progress.isLacking ? 0 : progress.matchIndex;
     }
 
-    /** Returns whether the leader has committed an entry of its term, and so all earlier commits (§3.6.2, §6.4). */
+    /**
+     * Returns whether the leader has committed an entry of its term, and so knows all earlier commits (§3.6.2, §6.4).
+     */
     boolean hasCommittedInTerm(LeaderState leader) {
         return state.log.commitIndex() >= leader.firstIndex;
     }

@@ -9,8 +9,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory cache of the newest entries, contiguous up to the end of the log, held in a ring buffer of runs.
- * Cumulative sizes give the bytes between two entries without summing. {@link RaftLog} decides what to evict.
+ * An in-memory cache of the newest entries, contiguous up to the end of the log. It is a ring buffer of
+ * {@link EntryRun}s (batches of consecutive entries), whose cumulative sizes give the bytes between two entries without
+ * summing. Its owner, {@link RaftLog}, decides what to evict.
  */
 final class EntryCache extends ByValue {
     private static final int INITIAL_CAPACITY = 64;

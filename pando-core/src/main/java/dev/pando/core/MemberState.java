@@ -6,7 +6,10 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import org.jspecify.annotations.Nullable;
 
-/** The entire state of a member's Raft core. The protocol classes operate on it and keep no state of their own. */
+/**
+ * The entire state of a member's Raft core. The classes that implement the protocol, such as {@link Elections} and
+ * {@link Replication}, operate on it and keep no state of their own.
+ */
 final class MemberState extends ByValue {
     final CoreOptions options;
     final long group;

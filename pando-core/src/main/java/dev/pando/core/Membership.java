@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles membership changes: one voter in a single step (§4.1), several through joint consensus (§4.3), with new
- * members starting as learners (§4.2.1). Every new configuration must pass {@link #obstacle}, except C_new, which only
- * completes the change that C_old,new began.
+ * members starting as learners (§4.2.1). The leader appends a configuration only if {@link #obstacle} finds no reason
+ * to wait. C_new is exempt, because it only completes the change that C_old,new began.
  */
 final class Membership {
     private final MemberState state;

@@ -3,7 +3,7 @@ package dev.pando.core;
 import dev.pando.core.Outcome.Reason;
 
 /**
- * The reason why a request was rejected.
+ * The reason why a membership change cannot be made now, or at all.
  *
  * @param detail a human-readable explanation
  */

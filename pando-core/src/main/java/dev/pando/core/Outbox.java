@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the output for the next {@link Ready}. */
+/** Collects the messages, request results and requests for entries or snapshots that go into the next {@link Ready}. */
 final class Outbox extends ByValue {
     private final List<Message> messages = new ArrayList<>();
     private final List<Message> messagesAfterPersist = new ArrayList<>();

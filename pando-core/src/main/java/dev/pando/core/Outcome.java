@@ -3,7 +3,7 @@ package dev.pando.core;
 import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
-/** The result of an {@link Event} that carries a request id. */
+/** The core's response to a request, such as a proposal or a read: an {@link Event} that carries a request id. */
 public sealed interface Outcome {
     long requestId();
 

@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft state machine for one member of one group: events go in and a {@link Ready} comes out. It is deterministic
- * and uses no threads, clock, disk or network. Not thread-safe: one event loop owns it.
+ * The Raft algorithm for one member of one Raft group: events go in, and a {@link Ready} with the resulting work comes
+ * out. It is deterministic and uses no threads, clock, disk or network. Not thread-safe: one event loop owns it.
  *
- * <p>Any number of events may be stepped before a call to {@link #ready()}, which batches their output. The runtime
- * processes each {@code Ready} in order and steps the resulting events. After an {@link InvariantViolation} the core
- * must not be used again.
+ * <p>Any number of events may be passed to {@link #step} before a call to {@link #ready()}, which batches their output.
+ * The caller (the runtime) performs the I/O that each {@code Ready} requests, in order, and reports the results as
+ * further events. After an {@link InvariantViolation} the core must not be used again.
  *
  * <p>This class only dispatches each event to the class that implements its part of the protocol.
  */

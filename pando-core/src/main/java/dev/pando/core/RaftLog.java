@@ -33,7 +33,7 @@ final class RaftLog extends ByValue {
     private final List<Truncation> truncations = new ArrayList<>();
 
     /**
-     * The durable index of the current log; at most requestedIndex. Decreases only on truncation or restart.
+     * The durable index of the current log; at most requestedIndex. Decreases only on truncation or snapshot install.
      */
     private long durableIndex;
 
@@ -56,8 +56,8 @@ final class RaftLog extends ByValue {
     private long lastTimeMs;
 
     /**
-     * A truncation: the entries after {@code kept} were replaced in {@code term}. There is at most one per term. A
-     * restart from a snapshot keeps nothing.
+     * A truncation: the entries after {@code kept} were replaced in {@code term}. There is at most one per term.
+     * Replacing the log with a snapshot ({@link #restart}) counts as a truncation that keeps nothing.
      *
      * @param next where the log continues; once the current log is written up to here, the truncation is on disk too
      * @param covered the index that becomes durable with the truncation itself: the snapshot's, for a restart

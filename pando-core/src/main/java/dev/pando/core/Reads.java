@@ -7,9 +7,9 @@ import dev.pando.core.membership.Quorum;
 import java.util.List;
 
 /**
- * Implements read index (§6.4). A read is linearizable at the commit index once a quorum has confirmed, after the read
- * arrived, that this member is still the leader. Reads that arrive together share one round of heartbeats. Round
- * numbers are never reused.
+ * Serves linearizable reads on the leader with ReadIndex (§6.4). A read is linearizable at the commit index once a
+ * quorum has confirmed, after the read arrived, that this member is still the leader. Reads that arrive together share
+ * one numbered round of heartbeats. Round numbers are never reused.
  */
 final class Reads {
     private final MemberState state;

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that the runtime must do after one or more events.
+ * The I/O and other work that the caller of {@link RaftCore} (the runtime) must do after one or more events.
  *
  * @param persist what to make durable, in request order; null if nothing
  * @param messages messages to send immediately
@@ -31,8 +31,8 @@ public record Ready(
         List<Outcome> outcomes) {
 
     /**
-     * State to make durable, in this order: term and vote, the restart, the truncation, the entries. The truncation and
-     * the entries share one fsync.
+     * State to make durable, in this order: term and vote, the snapshot that replaces the log ({@code restart}), the
+     * truncation, the entries. The truncation and the entries share one fsync.
      *
      * @param hardState the term and vote, or null if unchanged
      * @param restart a fetched snapshot that replaces the whole log, which then continues after it; null for none

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of applying a list of changes to a non-joint configuration, with validation. It does not consider which
- * members respond or which one leads.
+ * The configuration that a membership change aims for: the result of validating a list of changes and applying them to
+ * a non-joint configuration. It does not consider which members respond or which one leads.
  *
  * @param configuration the result of the changes up to the first invalid one
  * @param error why the changes are invalid, or null if they are valid

@@ -1,6 +1,8 @@
 /**
- * The Raft core: a deterministic state machine that takes events and produces a {@link dev.pando.core.Ready}. Section
- * numbers (§) and figures refer to Diego Ongaro's dissertation, <i>Consensus: Bridging Theory and Practice</i>.
+ * The Raft core: a deterministic implementation of the algorithm that takes events and returns the I/O to perform as a
+ * {@link dev.pando.core.Ready}. Its stateful classes are confined to the event loop that owns their
+ * {@link dev.pando.core.RaftCore}. Section numbers (§) and figures refer to Diego Ongaro's dissertation, <i>Consensus:
+ * Bridging Theory and Practice</i>.
  *
  * <p>This package is internal, except for the types that the API and the extension points mention.
  */

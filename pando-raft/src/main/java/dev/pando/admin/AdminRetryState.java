@@ -37,12 +37,10 @@ public final class AdminRetryState {
         return operation.request().apply(id);
     }
 
-    /** Returns whether the latest request is still waiting for a response. */
     public boolean isAwaitingResponse() {
         return isAwaitingResponse;
     }
 
-    /** Records that the latest request could not be sent. */
     public void onSendFailed() {
         isAwaitingResponse = false;
     }

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a backup entry by entry and verifies all of it. Not thread-safe. */
+/** Reads a backup file entry by entry, verifying its checksums and the order of its entries. Not thread-safe. */
 public final class BackupReader implements AutoCloseable {
     private final String name;
     private final CheckedInputStream checked;
@@ -30,7 +30,6 @@ public final class BackupReader implements AutoCloseable {
     private int level = ProtocolLevel.LOWEST;
     private boolean isAtEnd;
 
-    /** The location of a backup. */
     public interface Source {
         /** Opens the backup at its first byte. May be called more than once. */
         InputStream open() throws IOException;
@@ -39,11 +38,7 @@ public final class BackupReader implements AutoCloseable {
         String name();
     }
 
-    /**
-     * A summary of a backup's content.
-     *
-     * @param level the protocol level that the log reached, which may be needed to read its entries
-     */
+    /** @param level the protocol level that the log reached, which may be needed to read its entries */
     public record Summary(ClusterId cluster, long lastIndex, long lastTerm, long lastTimeMs, int level) {}
 
     private BackupReader(String name, InputStream source) throws IOException {

@@ -60,7 +60,6 @@ public final class BackupWriter {
         return lastTerm;
     }
 
-    /** Returns the number of bytes written. */
     public long bytes() {
         return bytes;
     }

@@ -36,8 +36,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The non-blocking core of a client. It accepts calls from any thread and executes them on the event loop. The loop,
- * transport and random source are injected, so it also runs on virtual time.
+ * The non-blocking part of a client: its connection, session and pending requests. It accepts calls from any thread and
+ * executes them on the client's event loop. The loop, transport and random source are injected, so it also runs in the
+ * simulator.
  */
 final class ClientEngine implements FailoverConnection.Owner {
     /** How long a client's session may be idle before it expires. */

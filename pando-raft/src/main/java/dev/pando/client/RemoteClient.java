@@ -50,8 +50,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link PandoClient} implementation. It passes calls to a {@link ClientEngine} and blocks the calling thread for
- * synchronous methods. It owns the engine's thread, the callback thread and the transport.
+ * The {@link PandoClient} implementation. It passes calls to a non-blocking {@link ClientEngine} and blocks the calling
+ * thread for synchronous methods. It owns the event loop's thread, the callback thread and the transport. Thread-safe.
  */
 public final class RemoteClient implements PandoClient {
     /** The default timeout of blocking appends, commands and queries. */
@@ -107,8 +107,6 @@ public final class RemoteClient implements PandoClient {
     }
 
     /**
-     * Connects over the given transport.
-     *
      * @param transport owned, and eventually closed, by the client
      * @param random generates the session id, which must be unique among clients
      */
@@ -145,7 +143,6 @@ public final class RemoteClient implements PandoClient {
         return submit(append, append.result(), REQUEST_TIMEOUT_NANOS);
     }
 
-    /** Submits an append and waits for its result. */
     private <T> T submit(ClientAppend append, CompletableFuture<T> result, long timeoutNanos) {
         long deadline = System.nanoTime() + timeoutNanos;
         acquireCapacity(append, timeoutNanos);
@@ -174,7 +171,7 @@ public final class RemoteClient implements PandoClient {
         return new RemoteMachine<>(type, this);
     }
 
-    /** Submits a command and waits for its encoded outcome. */
+    /** Submits a command and waits for its encoded {@code CommandOutcome}. */
     byte[] submit(int machine, byte[] command, long timeoutNanos) {
         ClientCommand pending = new ClientCommand(machine, command, true);
         return submit(pending, pending.outcome(), timeoutNanos);
@@ -223,7 +220,6 @@ public final class RemoteClient implements PandoClient {
                 : engine.query(machine, query, consistency, Long.MAX_VALUE);
     }
 
-    /** Returns the executor for the actions that callers attach to futures. */
     Executor callbacks() {
         return callbacks;
     }
@@ -354,7 +350,6 @@ public final class RemoteClient implements PandoClient {
         transport.close();
     }
 
-    /** Acquires pending capacity for an append, waiting until some is available. */
     private void acquireCapacity(ClientAppend append, long timeoutNanos) {
         checkOpen();
         checkSize(append);

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * A client with no threads of its own: {@link RemoteClient} without the blocking methods. The supplied loop provides
- * the clock, so the simulator can run a whole client.
+ * A client with no threads of its own and no blocking methods, for the simulator. It runs the same code as
+ * {@link RemoteClient} on the supplied event loop, which also provides the clock.
  */
 public final class ThreadlessClient {
     private final PendingLimiter limiter = new PendingLimiter(Integer.MAX_VALUE, Long.MAX_VALUE);

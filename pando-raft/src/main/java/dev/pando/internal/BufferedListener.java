@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking listener: a buffer between the event loop that delivers entries and the consumer's thread. The credit
- * granted to the source bounds the buffer's size, and consumed entries are returned as new credit.
+ * A blocking {@link Listener}: a buffer between the event loop that delivers committed entries and the consumer's
+ * thread. Flow control bounds the buffer: its {@link Source} may send only as many bytes as it was granted (its
+ * credit), and the bytes of consumed entries are granted again.
  */
 public final class BufferedListener implements Listener {
     private final ReentrantLock lock = new ReentrantLock();
@@ -71,7 +72,6 @@ public final class BufferedListener implements Listener {
         this.source = source;
     }
 
-    /** Grants the initial credit, which is the size of the buffer. */
     public void grantInitialCredit() {
         source.credit(options.bufferBytes());
     }

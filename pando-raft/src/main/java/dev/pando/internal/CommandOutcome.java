@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of a command: its result, or the state machine's reason for rejecting it.
+ * A state machine's response to a command: its result, or its reason for rejecting the command.
  *
  * @param value null if the command was rejected
  * @param rejection null if the command succeeded
@@ -45,11 +45,7 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection) {
                 : new CommandOutcome<>(null, new String(content, UTF_8));
     }
 
-    /**
-     * Returns the result.
-     *
-     * @throws CommandRejectedException if the command was rejected
-     */
+    /** @throws CommandRejectedException if the command was rejected */
     public R get() {
         R result = value;
         if (result == null) {

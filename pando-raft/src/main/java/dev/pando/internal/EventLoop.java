@@ -24,7 +24,6 @@ public interface EventLoop extends Executor {
      */
     void executeHere(Runnable task);
 
-    /** Runs the task after the delay. */
     Timer schedule(long delayNanos, Runnable task);
 
     /** Sets a hook that runs after each batch of tasks. Call it once, before the first task. */
@@ -36,7 +35,6 @@ public interface EventLoop extends Executor {
     /** Stops running tasks. A running task finishes; this method does not wait for it. */
     void close();
 
-    /** A scheduled task. */
     interface Timer {
         /** Prevents the task from running, unless it has already started. */
         void cancel();

@@ -13,12 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Futures {
     private Futures() {}
 
-    /**
-     * Returns the future's value.
-     *
-     * @param onTimeout creates the exception to throw on timeout
-     * @param onInterrupt creates the exception to throw on an interrupt; the interrupt flag stays set
-     */
+    /** @param onInterrupt creates the exception to throw on an interrupt; the interrupt flag stays set */
     public static <T> T await(
             CompletableFuture<T> future,
             long timeoutMs,

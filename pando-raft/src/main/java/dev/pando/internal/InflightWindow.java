@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers the appends of one session, packs them into packets, and keeps them for retries until they are acknowledged
- * (§6.3). An append gets one sequence number and is always sent under it, which lets the leader drop duplicates. Runs on
- * its owner's event loop.
+ * The unacknowledged appends of one client session (§6.3). It numbers them, packs them into packets and keeps them for
+ * retries. An append gets one sequence number and is always sent under it, which lets the leader drop duplicates. Runs
+ * on the event loop of the client or member that sends the appends.
  */
 public final class InflightWindow<T extends InflightWindow.Item> {
     /** Bounds the initial capacity of a packet's payload list. Only packets of small entries exceed it. */
@@ -105,8 +105,8 @@ public final class InflightWindow<T extends InflightWindow.Item> {
 
     /**
      * Builds the next packet, or returns null if there is nothing to send. Retries come first, then appends from the
-     * queue. A packet's payloads have consecutive sequence numbers and are for one state machine. They are offered again
-     * until {@link #sent} is called.
+     * queue. A packet's payloads have consecutive sequence numbers and are for one state machine. They are offered
+     * again until {@link #sent} is called.
      */
     public Packet.@Nullable Append nextPacket(long session, long openedIndex, Queue<T> queue) {
         while (cursor < end && get(cursor) == null) {

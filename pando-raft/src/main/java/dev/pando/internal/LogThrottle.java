@@ -1,8 +1,8 @@
 package dev.pando.internal;
 
 /**
- * Limits how often a lasting condition is logged: at once, then after 1, 2, 4 minutes and so on, up to an hour. The log
- * shows that the condition persists without being flooded. Runs on the node's loop.
+ * Limits how often a message about a lasting condition is logged: at once, then after 1, 2, 4 minutes and so on, up to
+ * an hour. This shows that the condition persists without flooding the logger. Runs on the member's event loop.
  */
 public final class LogThrottle {
     private static final long FIRST_INTERVAL_NANOS = 60_000_000_000L;

@@ -37,7 +37,6 @@ public final class LongMap<V> {
         return (V) values[findSlot(key)];
     }
 
-    /** Stores the value, replacing any previous one. */
     public void put(long key, V value) {
         if (2 * (size + 1) > values.length) {
             rehash(2 * values.length, any -> false);
@@ -48,7 +47,7 @@ public final class LongMap<V> {
         values[slot] = Objects.requireNonNull(value);
     }
 
-    /** Removes and returns the key's value, or returns null if there is none. */
+    /** Returns the removed value, or null if there was none. */
     public @Nullable V remove(long key) {
         @Nullable V removed = get(key);
         if (removed != null) {

@@ -69,7 +69,6 @@ public final class ThreadEventLoop implements EventLoop {
         thread.start();
     }
 
-    /** Returns the loop's own thread. */
     public Thread thread() {
         return thread;
     }

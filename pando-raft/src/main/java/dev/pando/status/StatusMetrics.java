@@ -5,8 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Converts between nested records of numbers and a flat map keyed by path, such as {@code writes.sync.p99Micros}. This
- * keeps versions with different metrics compatible: the reader ignores unknown names and uses -1 for missing ones.
+ * Converts a status's metrics between nested records of numbers and the flat map sent on the wire, which is keyed by
+ * path, such as {@code writes.sync.p99Micros}. This keeps versions with different metrics compatible: the receiver
+ * ignores unknown names and uses -1 for missing ones.
  */
 final class StatusMetrics {
     private static final long UNKNOWN = -1;
@@ -40,7 +41,6 @@ final class StatusMetrics {
         }
     }
 
-    /** Builds a record of the given type from the flat map. */
     static <T extends Record> T as(Class<T> type, Map<String, Long> metrics) {
         return type.cast(build("", type, metrics));
     }

@@ -1,4 +1,4 @@
-/** The wire representation of a status, shared by members and clients. */
+/** Converts a {@link dev.pando.Status} to and from its wire packet, for both members and clients. */
 @NullMarked
 package dev.pando.status;
 

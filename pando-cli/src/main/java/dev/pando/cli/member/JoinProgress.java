@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a progress bar while a joining member catches up. The member is not available to query until it has joined, so
- * this class polls the cluster for the leader's view.
+ * Shows a progress bar while a joining member catches up. That member cannot be queried until it has joined, so a
+ * background thread polls the cluster for its match index.
  */
 final class JoinProgress {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Shows a progress bar for a restore, estimated from the size of the files in the data directory. */
+/** Shows a progress bar while a backup is restored, estimated from the size of the files in the data directory. */
 final class RestoreProgress {
     private RestoreProgress() {}
 

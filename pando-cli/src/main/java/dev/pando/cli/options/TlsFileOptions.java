@@ -10,7 +10,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** TLS options of all commands that listen or connect: their own certificate and the trusted CAs. */
+/**
+ * The TLS options of all commands that listen or connect: the files with their certificate, their private key and the
+ * certificate authorities that they trust.
+ */
 public final class TlsFileOptions {
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // set by picocli

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
 
-/** Prints entries for {@code pando tail}. */
+/** Prints Raft log entries for {@code pando tail}. */
 public interface EntryPrinter {
     void print(Entry entry);
 

@@ -18,8 +18,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends lines as a pipeline, without waiting for each; the client limits how many are in flight. Stops sending at the
- * first failure, and reports which lines were appended. Not thread-safe.
+ * Appends the lines of a stream to the Raft log, one entry each, without waiting for each acknowledgement; the client
+ * limits how many are in flight. Stops sending at the first failure, and reports which lines were appended. Not
+ * thread-safe.
  */
 final class LineAppender {
     private final PandoClient client;

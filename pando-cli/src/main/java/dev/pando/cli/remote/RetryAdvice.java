@@ -5,7 +5,10 @@ import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 
-/** Extends the error of a failed admin operation with whether it may have taken effect, and what to do next. */
+/**
+ * Extends the error of a failed membership change or leadership transfer with whether it may have taken effect, and
+ * what to do next.
+ */
 final class RetryAdvice {
     private RetryAdvice() {}
 

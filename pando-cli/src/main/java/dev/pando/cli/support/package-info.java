@@ -1,4 +1,4 @@
-/** The CLI's process context, errors and input. */
+/** Helpers that all commands share: the process context, error reporting, line input and resource usage. */
 @NullMarked
 package dev.pando.cli.support;
 

@@ -9,11 +9,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable batch of entries that knows its size in bytes.
+ * An immutable batch of log entries that knows its size in bytes.
  *
- * <p>It holds {@linkplain EntryRun runs} and creates a {@link LogEntry} only on demand. A member iterates over entries
- * many times on their way to the disk and the state machines, so code that visits all of them should use
- * {@link #runsOf}.
+ * <p>It stores consecutive entries together, as {@linkplain EntryRun runs}, and creates a {@link LogEntry} only on
+ * demand. A member iterates over entries many times on their way to the disk and the state machines, so code that
+ * visits all of them should use {@link #runsOf}.
  */
 public final class Entries extends AbstractList<LogEntry> {
     /** The empty list. */

@@ -1,6 +1,8 @@
 package dev.pando.core.entry;
 
-/** The type of a log entry. The codes are part of the storage and wire formats and never change. */
+/**
+ * The type of a log entry. Each type's numeric {@link #code} is part of the storage and wire formats and never changes.
+ */
 public enum EntryKind {
     /**
      * An empty entry. A new leader appends one without a session so that entries of earlier terms can commit (§3.6.2,

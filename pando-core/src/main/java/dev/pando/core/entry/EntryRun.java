@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
- * An immutable, non-empty sequence of entries whose records are adjacent in one array and differ only in payload. They
- * share term, time, session and state machine, and have consecutive indexes and sequence numbers (if any), so the first
- * entry describes them all. Only {@link EntryKind#DATA} entries form runs of more than one.
+ * An immutable, non-empty sequence of log entries whose encoded forms (records) are adjacent in one array. They share
+ * term, time, session and state machine, and have consecutive indexes and sequence numbers (if any), so the first entry
+ * describes them all except for their payloads. Only {@link EntryKind#DATA} entries form runs of more than one.
  *
  * <p>Run boundaries depend on how entries were batched and differ between members, so no state may depend on them.
  *

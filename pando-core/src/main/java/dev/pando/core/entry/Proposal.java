@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Consecutive entries to append, which have no indexes yet.
+ * Consecutive entries that the leader is asked to append. They have no index or term yet.
  *
  * @param kind the kind of the entries
  * @param session their session, or 0 for none

@@ -1,8 +1,8 @@
 package dev.pando.core.entry;
 
 /**
- * Thrown when a record passes its checksum but uses a feature unknown to this version. The record is not corrupt: a
- * newer version wrote it.
+ * Thrown when an encoded log entry passes its checksum but uses a feature unknown to this version. The entry is not
+ * corrupt: a newer version wrote it.
  */
 public final class UnknownEntryException extends InvalidEntryException {
     private static final long serialVersionUID = 1L;

@@ -73,7 +73,7 @@ public class ClientAppend implements InflightWindow.Item {
         return state.compareAndSet(State.WAITING, State.SENT);
     }
 
-    /** Withdraws the append. Returns false if it was already sent or withdrawn. */
+    /** Returns false if the append was already sent or withdrawn. */
     public final boolean withdraw() {
         return state.compareAndSet(State.WAITING, State.WITHDRAWN);
     }

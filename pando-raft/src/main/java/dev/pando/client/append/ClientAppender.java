@@ -320,7 +320,6 @@ public final class ClientAppender {
         }
     }
 
-    /** Fails all pending appends. */
     public void close(String why) {
         stopTimers();
         keepAlive.stop();

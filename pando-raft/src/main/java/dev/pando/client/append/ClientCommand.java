@@ -3,7 +3,7 @@ package dev.pando.client.append;
 import dev.pando.RaftException;
 import java.util.concurrent.CompletableFuture;
 
-/** A state machine command that a client is submitting, with the future of its outcome. */
+/** A state machine command that a client is submitting, with the future of its encoded result or rejection. */
 public final class ClientCommand extends ClientAppend {
     private final int machine;
     private final CompletableFuture<byte[]> outcome = new CompletableFuture<>();
@@ -22,7 +22,6 @@ public final class ClientCommand extends ClientAppend {
         return machine;
     }
 
-    /** Returns the future of the encoded outcome. */
     public CompletableFuture<byte[]> outcome() {
         return outcome;
     }

@@ -29,11 +29,7 @@ public final class PendingLimiter {
         this.maxBytes = maxBytes;
     }
 
-    /**
-     * Acquires capacity for one payload, waiting up to the timeout.
-     *
-     * @return false if the limiter is closed
-     */
+    /** @return false if the limiter is closed */
     public boolean acquire(long size, long timeoutNanos) throws InterruptedException, TimeoutException {
         long deadline = System.nanoTime() + timeoutNanos;
         if (!turnstile.tryLock(timeoutNanos, TimeUnit.NANOSECONDS)) {
@@ -92,7 +88,7 @@ public final class PendingLimiter {
         }
     }
 
-    /** Closes the limiter and wakes all waiting callers. */
+    /** Wakes all waiting callers. */
     public void close() {
         lock.lock();
         try {

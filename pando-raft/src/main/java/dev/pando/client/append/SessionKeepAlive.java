@@ -5,9 +5,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a session from expiring. It requests a renewal once the session has been inactive for a third of its time to
- * live, and repeats the request until activity is confirmed. The time to live is in replicated time, which runs no
- * faster than roughly the local clock, so two thirds remain for retries. Runs on the client's event loop.
+ * Keeps a client's session from expiring. It requests a renewal once the session has been inactive for a third of its
+ * time to live, which leaves two thirds for retries, and repeats the request until activity is confirmed. The time to
+ * live is measured by the log entries' timestamps (replicated time), which advance no faster than roughly the local
+ * clock. Runs on the client's event loop.
  */
 final class SessionKeepAlive {
     private static final int INTERVALS_BEFORE_RENEWAL = 4;
@@ -26,7 +27,7 @@ final class SessionKeepAlive {
     /** Runs as long as there is a session. */
     private EventLoop.@Nullable Timer timer;
 
-    /** The session to keep alive. Called on the loop. */
+    /** Called on the loop. */
     interface Session {
         /** @param isRetry whether an earlier renewal request went unconfirmed */
         void renew(boolean isRetry);
@@ -49,7 +50,6 @@ final class SessionKeepAlive {
         return isDue;
     }
 
-    /** Starts tracking a newly opened session. */
     void start() {
         stop();
         recordActivity();
@@ -62,7 +62,6 @@ final class SessionKeepAlive {
         isDue = false;
     }
 
-    /** Stops tracking the session. */
     void stop() {
         isDue = false;
         if (timer != null) {

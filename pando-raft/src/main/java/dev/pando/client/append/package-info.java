@@ -1,4 +1,4 @@
-/** Numbers, sends and retries appends. */
+/** The client's append path: assigns session sequence numbers to appends and commands, then sends and retries them. */
 @NullMarked
 package dev.pando.client.append;
 

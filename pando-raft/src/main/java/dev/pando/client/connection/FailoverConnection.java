@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains a connection to one member at a time, for as long as its owner needs one. It fails over to the next address
- * when the connection is lost or rejected, or when the member stays unresponsive while a response is due. Runs on the
- * client's event loop.
+ * Maintains a client's connection to one member at a time, for as long as its {@link Owner} needs one. It fails over to
+ * the next address when the connection is lost or rejected, or when the member stays unresponsive while a response is
+ * due. Runs on the client's event loop.
  */
 public final class FailoverConnection {
     /** The request id of {@link #PING_PACKET}, and of the status that a member pushes when its roster changes. */
@@ -53,7 +53,6 @@ public final class FailoverConnection {
     /** Set during the back-off before the next connection attempt. */
     private EventLoop.@Nullable Timer backoffTimer;
 
-    /** The member that was connected most recently. */
     private @Nullable Peer peer;
 
     /** The address to try next, or null for the one after the last tried. */
@@ -132,11 +131,7 @@ public final class FailoverConnection {
         return current == null ? 0 : current.connection().queuedBytes();
     }
 
-    /**
-     * Drops the current connection and fails over to the next address.
-     *
-     * @param why a human-readable sentence
-     */
+    /** Drops the current connection and tries the next address. The reason must be a full sentence. */
     public void failOver(String why) {
         Attempt attempt = current;
         if (attempt != null) {

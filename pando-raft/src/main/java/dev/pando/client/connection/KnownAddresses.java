@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * The member addresses and cluster id known to a client. Addresses that the caller configured are kept forever; those
- * learned from members are replaced by each newer roster. Confined to the loop, except for {@link #errors}.
+ * learned from members are replaced whenever a member reports a newer membership (roster). Confined to the client's
+ * event loop, except for {@link #errors} and {@link #configured()}.
  */
 public final class KnownAddresses {
     private final List<String> configured;
@@ -68,7 +69,6 @@ public final class KnownAddresses {
         cluster = id;
     }
 
-    /** Learns the members' addresses from a status. */
     void learn(Packet.StatusReply status) {
         for (Packet.MemberStatus member : status.members()) {
             lastSeen.merge(member.id(), status.configurationIndex(), Math::max);
@@ -80,7 +80,6 @@ public final class KnownAddresses {
         }
     }
 
-    /** Learns the leader's address from a rejection. */
     void learn(Packet.Refusal rejection) {
         String leader = rejection.leader();
         if (leader != null) {

@@ -79,7 +79,7 @@ public final class PendingRequests {
                 .start(timeoutNanos);
     }
 
-    /** Queries a state machine. Cancelling the future stops the retries. */
+    /** Cancelling the future stops the retries. */
     public void query(
             MachineType<?, ?> machine,
             byte[] query,
@@ -119,7 +119,6 @@ public final class PendingRequests {
         }
     }
 
-    /** Fails all requests because the client has stopped. */
     public void close(ClosedException why) {
         List.copyOf(pending.values()).forEach(request -> request.fail(request.closedError(why)));
         watchdog.close();
@@ -207,7 +206,7 @@ public final class PendingRequests {
             }
         }
 
-        /** Removes this request from the table. Returns false if it was no longer pending. */
+        /** Returns false if this request was no longer pending. */
         boolean remove() {
             if (pending.remove(id) == null) {
                 return false;

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fails over when the connected member stays reachable but responds to none of the pending state machine queries. Runs
- * on the client's event loop.
+ * Makes a client fail over when the connected member stays reachable but responds to none of the pending state machine
+ * queries. Runs on the client's event loop.
  */
 final class QueryWatchdog {
     private static final long INITIAL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);

@@ -1,4 +1,4 @@
-/** Request and response calls, with retry. */
+/** The client's status requests, state machine queries and admin operations, and their retries. */
 @NullMarked
 package dev.pando.client.request;
 

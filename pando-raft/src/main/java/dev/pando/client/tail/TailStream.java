@@ -17,10 +17,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network side of a tail. It streams committed entries from one member at a time over its own connection, and
- * continues at the next index after a failover. It checks that indexes have no gaps or duplicates. Flow control is
- * credit-based: the member may send at most the buffer's size, plus the remainder of one entry. Runs on the client's
- * event loop; the consumer's thread calls {@link #credit} and {@link #close}.
+ * Streams committed entries into the buffer of a listener that {@link dev.pando.PandoClient#tail} returned. It reads
+ * from one member at a time over its own connection, continues at the next index after a failover, and checks that
+ * indexes have no gaps or duplicates. Flow control is credit-based: the member may send at most the buffer's size, plus
+ * the remainder of one entry. Runs on the client's event loop; the consumer's thread calls {@link #credit} and
+ * {@link #close}.
  */
 public final class TailStream implements FailoverConnection.Owner, BufferedListener.Source {
     public static final long BUFFER_BYTES = 4 << 20;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Sends operations to a cluster, through a member in this process or through a client.
+ * A benchmark's access to a cluster, through a member in this process or through a client.
  *
  * @param append appends to the log
  * @param map returns the map with a given name

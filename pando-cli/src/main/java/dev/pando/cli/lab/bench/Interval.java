@@ -7,7 +7,7 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /**
- * The results of the operations in one measurement interval.
+ * The throughput, latency and resource usage of a benchmark during one measurement interval.
  *
  * @param seconds the length of the interval
  * @param failed the number of failed operations, whose latency is not recorded

@@ -16,9 +16,9 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts operations on its own thread until closed. A closed loop keeps a fixed number in flight, so a slow cluster
- * receives fewer requests. An open loop schedules a fixed number per second and measures latency from the scheduled
- * time, so a stall shows in every operation that was due during it, whether started or not.
+ * Generates a benchmark's load: starts operations on its own thread until closed. A closed loop keeps a fixed number in
+ * flight, so a slow cluster receives fewer requests. An open loop schedules a fixed number per second and measures
+ * latency from the scheduled time, so a stall shows in every operation that was due during it, whether started or not.
  */
 final class LoadGenerator implements AutoCloseable {
     /** The in-flight limit of an open loop. Further operations start late, which shows in their latency. */

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A cluster whose members all run in this process, on loopback, each with its own directory. If a signal ends the
- * process, the members are closed and the workspace is deleted. Not thread-safe.
+ * A benchmark cluster whose members all run in this process, on loopback, each with its own directory. If a signal ends
+ * the process, the members are closed and their temporary {@link Workspace} is deleted. Not thread-safe.
  */
 final class LocalMembers implements LoadedCluster {
     private static final String LISTEN = "127.0.0.1:0";

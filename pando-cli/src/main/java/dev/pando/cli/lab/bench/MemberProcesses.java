@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster with one process per member, on loopback, and clients in this process. If a signal ends this process, the
- * members are killed and the workspace is deleted. Not thread-safe.
+ * A benchmark cluster with one process per member, on loopback, and clients in this process. If a signal ends this
+ * process, the members are killed and their temporary {@link Workspace} is deleted. Not thread-safe.
  */
 final class MemberProcesses implements LoadedCluster {
     private final Cluster cluster;

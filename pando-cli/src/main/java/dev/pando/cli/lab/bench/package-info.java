@@ -3,8 +3,8 @@
  *
  * <p>A {@link dev.pando.cli.lab.bench.LoadGenerator} starts operations at a fixed concurrency or rate and reports the
  * results of each {@link dev.pando.cli.lab.bench.Interval}. Its target is a
- * {@link dev.pando.cli.lab.bench.LoadedCluster}, whose members run in this process or in one process each. The commands
- * connect the two.
+ * {@link dev.pando.cli.lab.bench.LoadedCluster}, whose members run in this process or in one process each. Each
+ * benchmark command sets up a generator and a cluster.
  */
 @NullMarked
 package dev.pando.cli.lab.bench;

@@ -6,7 +6,7 @@ import dev.pando.cli.output.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's append to the log.
+ * One client's append to the Raft log during a chaos run.
  *
  * @param value the payload, from 1; unique within a run
  * @param where the position returned by the cluster; null unless the append was acknowledged

@@ -8,8 +8,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Computes availability: of the seconds with a healthy majority throughout, the fraction in which a write was
- * acknowledged. A majority is healthy if its members are running and can reach each other. Not thread-safe.
+ * Computes a chaos run's availability: of the seconds with a healthy majority throughout, the fraction in which a write
+ * was acknowledged. A majority is healthy if its members are running and can reach each other. Not thread-safe.
  */
 final class Availability {
     private static final long SECOND_NS = 1_000_000_000;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.RaftException;
 import java.util.Locale;
 
-/** One client call and its outcome. */
+/** One client call in a chaos run: when it started and ended, and whether it took effect. */
 sealed interface Call permits MapCall, AppendCall {
     /** The outcome as the client sees it. */
     enum Outcome {

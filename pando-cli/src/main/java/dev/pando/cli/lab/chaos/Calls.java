@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Collects all calls of a run as they complete, and writes each to the history file. Thread-safe. */
+/** Collects a chaos run's client calls as they complete, and writes each to the {@code --history} file. Thread-safe. */
 final class Calls {
     private final List<Call> calls = new ArrayList<>();
     private final LongSupplier clockNs;

@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Manages the TLS files of a run. Each member, the read replica and the clients have separate files, and the
- * certificate authority (CA) can be rotated during the run. Not thread-safe.
+ * Manages the certificate, private key and trusted-CA files of a chaos run. Each member, the read replica and the
+ * clients have separate files, and the certificate authority (CA) can be rotated during the run. Not thread-safe.
  */
 final class Certificates {
     private static final String CLIENTS = "clients";

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each client on its own thread at a steady rate, with staggered starts. A client that falls behind skips the
- * missed steps.
+ * Runs each client of a chaos run on its own thread. A client performs one step of its workload at a steady rate, with
+ * staggered starts, and skips the steps it missed if it falls behind.
  */
 final class Clients implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();

@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Gives each member an adjustable wall clock. A small preloaded library, compiled for the run, adds an offset read from
- * a file to the system time. Monotonic time is unaffected. Not thread-safe.
+ * Gives each member an adjustable wall clock. A small C library, compiled for the chaos run and preloaded into the
+ * member's process, adds an offset read from a file to the system time. Monotonic time is unaffected. Not thread-safe.
  */
 final class Clocks {
     private static final String SOURCE = "wallclock.c";

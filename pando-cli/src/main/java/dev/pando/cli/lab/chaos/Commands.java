@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs short-lived system commands. */
+/** Runs short-lived operating system commands and waits for them. */
 final class Commands {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

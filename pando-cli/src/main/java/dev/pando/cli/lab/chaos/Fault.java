@@ -14,7 +14,7 @@ interface Fault {
      * Injects the fault.
      *
      * @return the injected fault and how to heal it
-     * @throws dev.pando.cli.CommandException if the cluster fails a step that it must survive; this is a violation
+     * @throws dev.pando.cli.support.CommandException if the cluster fails a step that it must survive (a violation)
      */
     Injection inject() throws IOException, InterruptedException;
 

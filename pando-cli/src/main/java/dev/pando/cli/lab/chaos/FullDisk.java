@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** Fault: keeps some members' disks full until one of them logs that it is out of space. */
+/** Fault: keeps some members' disks full until one of them reports on standard error that it is out of space. */
 final class FullDisk implements Fault {
     private static final int FILL_MS = 10;
 
@@ -58,7 +58,7 @@ final class FullDisk implements Fault {
         return true;
     }
 
-    /** Reads the members' logs, because no client can connect while a majority is out of space. */
+    /** Reads the members' standard error, because no client can connect while a majority is out of space. */
     private static long diskFullMessages(List<MemberProcess> members) throws IOException {
         long count = 0;
         for (MemberProcess member : members) {

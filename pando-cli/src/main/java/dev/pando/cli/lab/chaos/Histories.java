@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Converts calls to a history for the testkit's checkers. Events in the same nanosecond are treated as concurrent,
- * which can hide a violation but never report a false one.
+ * Converts a chaos run's client calls to the {@link History} that the testkit checks. Calls that start or end in the
+ * same nanosecond are treated as concurrent, which can hide a violation but never report a false one.
  */
 final class Histories {
     private Histories() {}

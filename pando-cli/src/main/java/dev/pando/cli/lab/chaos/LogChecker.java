@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks the log workload. All readers must have seen the same entries, without gaps. Each acknowledged append must
- * appear exactly once, at the position returned to its client, and after all appends acknowledged before it started
- * ({@link LogOrder}).
+ * Checks the results of a {@link LogWorkload}. All readers of the Raft log must have seen the same entries, without
+ * gaps. Each acknowledged append must appear exactly once, at the position returned to its client, and after all
+ * appends acknowledged before it started ({@link LogOrder}).
  */
 final class LogChecker {
     private LogChecker() {}

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Records every entry that a listener receives. Its thread ends when the listener does. */
+/** Records, on its own thread, every Raft log entry that a {@link Listener} delivers, until the listener ends. */
 final class LogRecorder {
     private static final int TIMEOUT_SECONDS = 60;
 

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Workload in which clients append to a log without state machines, and two of them listen to it throughout the run.
- * The log is never compacted.
+ * A chaos workload in which clients append to a Raft log without state machines, and two of them also stream its
+ * entries throughout the run. The log is never compacted.
  */
 final class LogWorkload implements Workload {
     /** The limit per run, because every member and the checker keep all appends. */

@@ -5,7 +5,7 @@ import dev.pando.cli.output.Json;
 import java.util.Locale;
 
 /**
- * One client call on the map and its outcome.
+ * One client call on the replicated map during a chaos run, and whether it took effect.
  *
  * @param client the calling client's number, from 0
  * @param value the value written (unique within a run) or read; {@link #ABSENT} for none

@@ -17,8 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the map workload: each key's history must be linearizable, and versions and values must correspond one to one,
- * since no value is put twice.
+ * Checks the calls of a {@link MapWorkload}: each key's history must be linearizable, and the versions that the map
+ * reports must correspond one to one to values, since no value is put twice.
  */
 final class MapChecker {
     private final List<String> violations = new ArrayList<>();

@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A map client that issues one call at a time on keys shared by all clients: a read, a put, or a compare-and-set of a
- * value it has just read. Not thread-safe.
+ * A client of the {@link MapWorkload}. It issues one call at a time on keys shared by all clients: a read, a put, or a
+ * compare-and-set of a value it has just read. Not thread-safe.
  */
 final class MapClient {
     private static final int READS_PERCENT = 50;

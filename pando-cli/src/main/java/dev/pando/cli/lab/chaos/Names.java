@@ -4,7 +4,7 @@ import dev.pando.cli.lab.process.MemberProcess;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
-/** Formats members as their numbers, for progress messages. */
+/** Formats members as their display numbers, such as "1, 3", for progress messages. */
 final class Names {
     private Names() {}
 

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.function.DoubleConsumer;
 
 /**
- * Schedules faults. Until time runs out, it injects a fault, leaves it active for a while, heals it and waits for the
- * cluster to serve again. Sometimes two faults are active at once. Not thread-safe.
+ * Schedules the faults of a chaos run. Until time runs out, it injects a fault, leaves it active for a while, heals it
+ * and waits for the cluster to acknowledge a write again. Sometimes two faults are active at once. Not thread-safe.
  */
 final class Nemesis {
     private static final int MAX_IDLE_MS = 3_000;

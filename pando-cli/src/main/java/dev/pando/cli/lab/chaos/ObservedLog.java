@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log as one reader received it, from the beginning.
+ * The Raft log as one reader in a chaos run received it, from the first entry.
  *
  * @param reader the reader's name, for messages
  * @param entries the entries of all kinds, in the order received

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Determines which of the requested faults this run supports, and why the others are skipped. */
+/** Determines which of the requested faults a chaos run can inject, and why the others are skipped. */
 final class SupportedFaults {
     private final Cluster cluster;
     private final FaultEnvironment faultEnvironment;

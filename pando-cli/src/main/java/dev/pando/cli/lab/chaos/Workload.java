@@ -6,8 +6,8 @@ import dev.pando.RaftOptions;
 import java.util.List;
 
 /**
- * Defines what clients do during a run and how their results are checked. Its methods are called by the run's thread;
- * each client runs on its own thread.
+ * Defines what clients do during a chaos run and how their results are checked. Its methods are called by the thread of
+ * the {@link ChaosRun}; each client runs on its own thread.
  */
 interface Workload {
     /** A run has one workload, because a log is used either by state machines or for raw appends. */

@@ -12,8 +12,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the acknowledged appends of all senders. Senders report here and the demo thread waits for progress.
- * Thread-safe. Callers supply times from {@link System#nanoTime}.
+ * Counts and times the demo's acknowledged appends. Each {@link Sender} (an appending client) reports here, and the
+ * demo's main thread waits for progress. Thread-safe. Callers supply times from {@link System#nanoTime}.
  */
 final class Acknowledgements {
     private final ReentrantLock lock = new ReentrantLock();

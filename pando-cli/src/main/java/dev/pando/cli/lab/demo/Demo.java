@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * The default demo scenario. Starts a cluster and appends through all members concurrently. Halfway through, it kills
- * and restarts the leader, adds a member and makes the leader leave. Finally it verifies every log. Not thread-safe.
+ * The default demo scenario. Starts a cluster and appends the lines of a file through all members concurrently. Halfway
+ * through, it kills and restarts the leader, adds a member and makes the leader leave. Finally it compares each
+ * member's Raft log with the file. Not thread-safe.
  */
 final class Demo {
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);

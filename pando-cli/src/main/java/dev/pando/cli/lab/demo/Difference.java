@@ -1,7 +1,8 @@
 package dev.pando.cli.lab.demo;
 
 /**
- * Counts the differences between a log and the lines that were appended.
+ * Counts the differences between a member's Raft log and the lines of the demo's input file, which were appended to it
+ * as one entry each by several clients (senders).
  *
  * @param missing lines that are not in the log
  * @param invented entries that no sender appended

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Computes exactly how one sender's log entries differ from its input lines. Keeps a digest of every line in memory, so
- * it is used only after the streaming comparison has found a mismatch.
+ * Computes exactly how the log entries of one {@link Sender} (an appending client) differ from the lines it was given
+ * to append. Keeps a digest of every line in memory, so it is used only after {@link LogCheck} has found a mismatch.
  *
- * <p>Equal lines are indistinguishable, so the nth occurrence in the log is matched with the nth in the input.
+ * <p>Equal lines are indistinguishable, so the nth occurrence in the log is matched with the nth in the input file.
  */
 final class DifferenceFinder {
     private static final int DIGEST_BYTES = 16;

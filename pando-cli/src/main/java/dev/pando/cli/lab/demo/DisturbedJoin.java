@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Joins a second member to the seed member, and kills one of the two if the kill is planned for the join. */
+/**
+ * The first half of a {@link OneTwoOne} round: joins a second member to the cluster's only member (the seed), and kills
+ * one of the two if the round's {@link PlannedKill} falls within the join.
+ */
 final class DisturbedJoin {
     private final ScenarioDriver driver;
     private final Cluster cluster;

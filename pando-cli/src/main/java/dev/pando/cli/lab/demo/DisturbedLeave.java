@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Makes one of two members leave, and kills and restarts one of the two during the leave. */
+/**
+ * The second half of a {@link OneTwoOne} round whose {@link PlannedKill} falls within the leave: makes one of two
+ * members leave, and meanwhile kills and restarts one of the two.
+ */
 final class DisturbedLeave {
     /** Longer than a client keeps retrying. */
     private static final Duration LEAVE_LIMIT = Duration.ofSeconds(100);

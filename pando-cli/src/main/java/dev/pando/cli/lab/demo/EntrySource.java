@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A log that can be read from the beginning more than once. */
+/** A member's Raft log, which can be read from the first entry more than once. */
 interface EntrySource {
 
     /** Reads all entries up to {@code lastIndex} in order, waiting until the log has them. */

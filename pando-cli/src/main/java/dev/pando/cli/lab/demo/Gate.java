@@ -1,8 +1,8 @@
 package dev.pando.cli.lab.demo;
 
 /**
- * Limits how far into the input the senders may go. The remaining lines are held back until the next demo step, so that
- * even a small input leaves something to append. The limit only increases.
+ * Limits how many lines of the demo's input file may be appended so far. The remaining lines are held back until the
+ * next demo step, so that even a small file leaves something to append. The limit only increases. Thread-safe.
  */
 final class Gate implements Throttle {
     private long limit;

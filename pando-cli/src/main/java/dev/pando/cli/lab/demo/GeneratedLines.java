@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.Random;
 
 /**
- * Generates the demo input when there is no {@code --input}. Most lines are short, some are empty and a few are several
- * KiB long. Non-empty lines start with their number, so that gaps are easy to see in a log.
+ * Generates the file of lines that the demo appends when there is no {@code --input}. Most lines are short, some are
+ * empty and a few are several KiB long. Non-empty lines start with their number, so that gaps are easy to see in a Raft
+ * log.
  */
 final class GeneratedLines {
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzäöüß日本語0123456789      ";

@@ -8,8 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The lines to append, streamed from a file whenever needed and never held in memory. Line {@code i}, counted from 0,
- * is appended by sender {@code i mod senders}.
+ * The file whose lines the demo appends, one log entry each. It is streamed whenever needed and never held in memory.
+ * Several clients (senders) share the work: line {@code i}, counted from 0, is appended by sender
+ * {@code i mod senders}.
  *
  * @param file the input file, which may contain any bytes
  * @param lines the number of lines to append: the file's line count, unless it is {@link #repeated}

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares one member's log with the input in a streaming pass, keeping only a digest. Reports which senders' entries
- * differ from their lines; {@link DifferenceFinder} then computes how. Not thread-safe.
+ * Compares one member's Raft log with the demo's input file in a streaming pass, keeping only a digest. Reports the
+ * appending clients (senders) whose entries differ from their share of the file; {@link DifferenceFinder} then computes
+ * how. Not thread-safe.
  */
 final class LogCheck implements Consumer<Entry>, AutoCloseable {
     private final Map<Long, Integer> senderOfSession;

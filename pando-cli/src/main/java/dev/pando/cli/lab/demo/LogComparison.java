@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.util.List;
 import java.util.function.Function;
 
-/** Compares members' logs by digest while appends continue. */
+/** Compares the members' Raft logs with each other by digest, while appends continue. */
 final class LogComparison {
     private LogComparison() {}
 

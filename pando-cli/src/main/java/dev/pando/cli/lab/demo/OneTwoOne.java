@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.function.Supplier;
 
 /**
- * The one-two-one scenario: each round grows the cluster from one member to two and shrinks it back, and kills and
- * restarts the joiner or the seed member at some step. With two voters, every commit needs both.
+ * The one-two-one scenario: each round grows the cluster from one member (the seed) to two and shrinks it back, and
+ * kills and restarts the joiner or the seed at some step. With two voters, every commit needs both.
  */
 final class OneTwoOne implements Rounds {
     private final ScenarioDriver driver;

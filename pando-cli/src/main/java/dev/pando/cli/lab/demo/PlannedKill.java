@@ -3,7 +3,8 @@ package dev.pando.cli.lab.demo;
 import java.util.Random;
 
 /**
- * Specifies which member is killed, and when, in one round of the one-two-one scenario.
+ * Specifies which member is killed, and when, in one round of the {@link OneTwoOne} scenario. The round starts with one
+ * member (the seed), a second one joins, and then one of the two leaves.
  *
  * @param step the step of the join or leave that triggers the kill
  * @param delayMs the delay between that step and the kill

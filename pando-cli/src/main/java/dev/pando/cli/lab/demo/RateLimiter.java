@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Admits lines at a steady rate until {@link #end} is called. Lines that became due while the senders were blocked
- * elsewhere are admitted immediately afterwards.
+ * Lets the lines of the demo's input file be appended at a steady rate until {@link #end} is called. Lines that became
+ * due while the appending threads were blocked elsewhere are admitted immediately afterwards.
  */
 final class RateLimiter implements Throttle {
     private final double nsPerLine;

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Reads all members' logs after the last acknowledgement and compares them with what was sent. */
+/**
+ * The demo's final step: after the last append is acknowledged, reads each member's Raft log and has
+ * {@link Verification} compare it with what was appended.
+ */
 final class ReadBack {
     private final Cluster cluster;
     private final CliContext environment;

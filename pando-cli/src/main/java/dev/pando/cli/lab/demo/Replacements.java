@@ -5,7 +5,7 @@ import java.io.IOException;
 
 /**
  * The replace scenario: each round kills a member, deletes its data and replaces it. The victim is the leader for two
- * rounds, then a follower for two. The replacement alternates between the same address and a new one.
+ * rounds, then a follower for two. The new member alternately takes the victim's address and a new one.
  */
 final class Replacements implements Rounds {
     private final ScenarioDriver driver;

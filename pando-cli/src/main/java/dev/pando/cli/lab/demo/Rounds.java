@@ -2,7 +2,7 @@ package dev.pando.cli.lab.demo;
 
 import java.io.IOException;
 
-/** The repeated part of a scenario. */
+/** The steps that a demo scenario repeats, such as growing and shrinking the cluster. One repetition is a round. */
 interface Rounds {
 
     /**

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /**
- * Performs scenario steps on the cluster while lines are appended. Waits for each step to finish, then records and logs
- * it. Not thread-safe.
+ * Performs the steps of a demo scenario, such as joins and kills, while clients keep appending. Waits for each step to
+ * finish, then records it in the statistics and prints a progress message. Not thread-safe.
  */
 final class ScenarioDriver {
     private final Cluster cluster;

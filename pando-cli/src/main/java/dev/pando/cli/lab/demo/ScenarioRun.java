@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.Random;
 
 /**
- * Runs a non-default scenario. Several senders append at a steady rate until the last round ends, then the logs of the
- * remaining members are verified. Not thread-safe.
+ * Runs a demo scenario other than the default one. Several clients append at a steady rate until the scenario's last
+ * round ends, then the Raft logs of the remaining members are verified. Not thread-safe.
  */
 final class ScenarioRun {
     private static final int SENDERS = 3;

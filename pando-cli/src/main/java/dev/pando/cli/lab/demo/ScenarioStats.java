@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Counts and times the events of a scenario. Not thread-safe. */
+/** Counts and times the kills, joins, leaves and other events of a demo scenario. Not thread-safe. */
 final class ScenarioStats {
     private final List<Duration> failovers = new ArrayList<>();
     private final List<Duration> joins = new ArrayList<>();

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Appends its share of the input in order, without waiting for each acknowledgement. Has its own thread and its own
- * client, so all its entries belong to one session.
+ * One appending client of the demo. It appends every nth line of the input file in order, without waiting for each
+ * acknowledgement. Has its own thread and its own {@link PandoClient}, so all its entries belong to one session.
  */
 final class Sender implements Runnable {
     private final SenderLines lines;

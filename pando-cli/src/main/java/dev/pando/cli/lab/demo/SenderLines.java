@@ -4,7 +4,10 @@ import dev.pando.cli.support.LineReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over one sender's share of the input: every nth line. Not thread-safe. */
+/**
+ * Iterates over the lines of the demo's input file that one {@link Sender} appends: with n senders, every nth line. Not
+ * thread-safe.
+ */
 public final class SenderLines implements AutoCloseable {
     private final LineReader lines;
     private final int sender;

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
-/** Runs one {@link Sender} per client concurrently. Owns their threads and clients. */
+/**
+ * Appends the demo's input file through several clients concurrently, with one {@link Sender} each. Owns their threads
+ * and clients.
+ */
 final class Senders implements AutoCloseable {
     private final List<Sender> senders = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();

@@ -1,6 +1,9 @@
 package dev.pando.cli.lab.demo;
 
-/** Decides when a line may be appended. Senders call it before each line. */
+/**
+ * Decides when a line of the demo's input file may be appended. Each {@link Sender} calls it, on its own thread, before
+ * each line.
+ */
 interface Throttle {
 
     /**

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Compares all members' logs with the input and with each other. */
+/** Compares the members' Raft logs with the demo's input file and with each other, using one thread per log. */
 final class Verification {
     private final Input input;
     private final int senders;

@@ -1,8 +1,8 @@
 package dev.pando.cli.lab.process;
 
 /**
- * Parts of the library's messages that the harnesses look for in a member's standard error, because neither the exit
- * code nor the JSON output of the process reports these conditions. Tests check them against the library.
+ * Parts of Pando's log and error messages that the CLI looks for in a member process's standard error, because neither
+ * its exit code nor its JSON output reports these conditions. Tests check them against the library.
  */
 public final class MemberMessages {
     /** Logged while the member's disk is full. */

@@ -7,7 +7,7 @@ import java.io.IOException;
 
 /**
  * Runs a task against a cluster of processes and ensures that they stop when the task or this process ends. If the task
- * fails, the workspace is kept and the error names it.
+ * fails, the temporary directory with the members' files is kept and the error names it.
  */
 public final class Supervision {
     private Supervision() {}

@@ -13,8 +13,9 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Runs a range of seeds, shrinks failing runs and accumulates totals. Results are processed in seed order, so the
- * output does not depend on the number of threads. Not thread-safe.
+ * Runs one simulation for each random seed of a range, shrinks failing runs to smaller ones that still fail, and
+ * accumulates totals. Results are processed in seed order, so the output does not depend on the number of threads. Not
+ * thread-safe.
  */
 final class Campaign {
     private static final int MAX_SHRINK_RUNS = 200;

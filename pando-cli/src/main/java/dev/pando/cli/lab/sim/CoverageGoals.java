@@ -8,8 +8,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The rare situations that simulations must reach occasionally. A long campaign fails if it misses one, because a check
- * that is never exercised proves nothing.
+ * The rare situations that simulations must reach occasionally. A run of {@link #MANY_SEEDS} or more seeds fails if
+ * none of them reaches one of these, because a check that is never exercised proves nothing.
  */
 final class CoverageGoals {
     /** The number of seeds from which the goals are enforced. */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A failing seed, as reported to the user.
+ * A simulation that violated a property, as reported to the user.
  *
  * @param commit the commit that the CLI was built from
  * @param violation the violated property

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The range from which a seed picks its cluster size. */
+/** The range from which each simulation randomly picks its cluster size. */
 record MemberRange(int min, int max) {
 
     /** Parses values such as {@code 3} and {@code 1-5}. */

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 
 /**
- * The summary of a campaign, as reported to the user.
+ * The summary of all simulations that one {@code pando sim} command ran, as reported to the user.
  *
  * @param commit the commit that the CLI was built from
  * @param neverReached the coverage goals that no seed reached

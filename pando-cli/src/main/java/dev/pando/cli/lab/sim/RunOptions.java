@@ -24,7 +24,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Command-line options that bound each simulation. {@link Replay} generates the same options. */
+/**
+ * Command-line options that bound each simulation. {@link Replay} writes these options when it builds the command that
+ * reproduces a run, so the two must agree.
+ */
 final class RunOptions {
     private static final String ALL = "all";
     private static final String MEMBERSHIP = "membership";

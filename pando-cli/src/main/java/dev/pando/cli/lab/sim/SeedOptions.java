@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Command-line options that select the seeds to run. */
+/** Command-line options that select the random seeds to simulate. */
 final class SeedOptions {
     private static final long DEFAULT_SEEDS = 100;
     private static final BigDecimal MAX_MINUTES = BigDecimal.valueOf(60L * 24 * 365);

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range of consecutive seeds.
+ * A range of consecutive random seeds, each of which determines one simulation.
  *
  * @param first the first seed
  * @param count the maximum number of seeds

@@ -10,8 +10,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs seeds on its own worker threads and returns their results in seed order, whichever finishes first. Internally, a
- * seed is identified by its position in the range, from 0.
+ * Runs one simulation per random seed on its own worker threads and returns the results in seed order, whichever
+ * finishes first. Internally, a seed is identified by its position in the range, from 0.
  */
 final class Seeds implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Accumulates the results of many seeds. Not thread-safe. */
+/** Accumulates the results of many simulations. Not thread-safe. */
 final class Totals {
     private final SortedMap<String, Long> faults = new TreeMap<>();
     private final SortedMap<String, Long> reached = new TreeMap<>();

@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The HTML file to which {@code --trace} writes a run's space-time diagram. */
+/** The HTML file to which {@code --trace} writes a simulation's space-time diagram. */
 record TraceFile(Path file) {
 
     /** Checks in advance whether the file can be written. Returns the problem, or empty if none is apparent. */

@@ -4,7 +4,7 @@ import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The initiator of a connection, as identified by its handshake.
+ * The initiator of a connection through a {@link FaultProxy}, as identified by its handshake.
  *
  * @param member the member id, or null if the caller sent none: a client, a member that has not joined yet, or a member
  *     probing whether another one is at its address

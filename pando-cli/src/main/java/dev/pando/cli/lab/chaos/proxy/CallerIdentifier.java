@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Identifies a connection's caller from its handshake. Stateless and thread-safe. */
+/** Identifies the member or client that opened a proxied connection, from its handshake. Stateless and thread-safe. */
 final class CallerIdentifier {
     private static final byte[] MAGIC = Handshake.magic();
     private static final int FRAME_OFFSET = MAGIC.length + FrameCodec.LENGTH_BYTES;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP proxy that injects network faults in front of one member, which advertises the proxy's address. Either of two
- * members may open a connection to the other, so partitioning them requires a hold at both proxies.
+ * members may open a connection to the other, so partitioning them requires holding back traffic at both proxies.
  *
  * <p>A fault applies from when its method returns, to existing and new connections, and affects data, end of stream and
  * resets alike. One daemon thread forwards all traffic; any thread may call the methods. If the forwarding thread

@@ -5,7 +5,10 @@ import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
 
-/** The holds and delays that a proxy currently applies. Not thread-safe. */
+/**
+ * The faults that a {@link FaultProxy} currently applies: whose traffic it holds back, and how long it delays data. Not
+ * thread-safe.
+ */
 final class Faults {
     /** TCP's minimum retransmission timeout. */
     private static final long RETRANSMIT_NS = 200_000_000;

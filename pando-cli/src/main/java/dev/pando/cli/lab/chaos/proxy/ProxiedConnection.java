@@ -10,8 +10,8 @@ import java.nio.channels.SocketChannel;
 import java.util.Optional;
 
 /**
- * A connection accepted by the proxy, paired with the proxy's own connection to the member. Never blocks. Not
- * thread-safe.
+ * A connection accepted by a {@link FaultProxy}, paired with the proxy's own connection to the member behind it. Never
+ * blocks. Not thread-safe.
  */
 final class ProxiedConnection {
     private final SocketChannel callerEnd;
