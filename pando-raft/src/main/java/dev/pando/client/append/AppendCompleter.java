@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Completes the futures of a client's appends and releases their share of the {@link PendingLimiter}. Called on the
+ * Completes the futures of a client's appends and releases their share of the {@link ClientAppendLimiter}. Called on the
  * client's event loop. Actions that callers attach to a future run on the callback executor, never on the loop, so an
  * action that blocks on the client delays only other such actions.
  */
