@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Completes the futures of a client's appends and releases their share of the {@link ClientAppendLimiter}. Called on the
- * client's event loop. Actions that callers attach to a future run on the callback executor, never on the loop, so an
+ * Completes the futures of a client's appends and releases their share of the {@link ClientAppendLimiter}. Called on
+ * the client's event loop. Actions that callers attach to a future run on the callback executor, never on the loop, so an
  * action that blocks on the client delays only other such actions.
  */
 public final class AppendCompleter {

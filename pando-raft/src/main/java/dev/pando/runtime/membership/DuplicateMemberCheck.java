@@ -58,7 +58,7 @@ public final class DuplicateMemberCheck {
      * Starts the check. Must be called on the event loop, where the callbacks also run.
      *
      * @param onSuccess called if the member may take part in the cluster
-     * @param onConflict called if another process is running as this member, or a hint address belongs to another cluster
+     * @param onConflict called if another process runs as this member, or a hint address belongs to another cluster
      */
     public void start(Runnable onSuccess, Consumer<InvalidDataException> onConflict) {
         attempts++;

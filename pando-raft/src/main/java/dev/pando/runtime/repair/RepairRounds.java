@@ -69,7 +69,7 @@ final class RepairRounds {
                 || peers().stream().allMatch(peer -> responded.contains(peer.id()));
     }
 
-    /** Runs the task after a back-off that starts at one election timeout and doubles up to {@code maxBackoff} of them. */
+    /** Runs the task after a back-off that doubles from one election timeout up to {@code maxBackoff} of them. */
     void scheduleRetry(int maxBackoff, Runnable task) {
         backoff = backoff == 0 ? 1 : Math.min(maxBackoff, 2 * backoff);
         retry = node.loop().schedule(backoff * node.config().electionTimeoutNanos(), task);
