@@ -96,7 +96,7 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <excludePackageNames>dev.pando.backup,dev.pando.client,dev.pando.client.connection,dev.pando.internal,dev.pando.runtime.bootstrap,dev.pando.runtime.env,dev.pando.runtime.repair,dev.pando.runtime.local</excludePackageNames>
+              <excludePackageNames>dev.pando.backup,dev.pando.client,dev.pando.internal,dev.pando.runtime.bootstrap,dev.pando.runtime.env,dev.pando.runtime.repair,dev.pando.runtime.local</excludePackageNames>
             </configuration>
           </plugin>
         </plugins>
