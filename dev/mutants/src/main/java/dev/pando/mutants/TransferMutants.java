@@ -19,7 +19,10 @@ final class TransferMutants {
             Mutant.of(
                     "l3-order-before-the-target-has-the-log",
                     "The target is told to campaign before it has the leader's log, and loses the election that it forces.",
-                    CORE.edit("LeadershipTransfer", "if (progress.matchIndex == state.log.lastIndex()) {", "if (true) {")),
+                    CORE.edit(
+                            "LeadershipTransfer",
+                            "if (progress.matchIndex == state.log.lastIndex()) {",
+                            "if (true) {")),
             Mutant.of(
                     "l7-transfer-never-times-out",
                     "A leader whose target does not take over takes no appends any more.",
