@@ -150,7 +150,7 @@ public final class SegmentFile implements Disk.File {
     /** Returns whether a frame offset holds placeholder bytes, which means that the frame has not been repaired yet. */
     private boolean isPlaceholder(long at) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(FrameHeader.ALIGNMENT);
-        file.read(first, at);
+        readFile(first, at);
         boolean isPlaceholder = !first.hasRemaining();
         for (byte value : first.array()) {
             isPlaceholder &= value == PLACEHOLDER;
