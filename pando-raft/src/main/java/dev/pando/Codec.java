@@ -97,7 +97,8 @@ public interface Codec<T> {
                 try {
                     return UTF_8.newDecoder().decode(bytes).toString();
                 } catch (CharacterCodingException e) {
-                    throw new IllegalArgumentException("The bytes are not valid UTF-8.", e);
+                    throw new IllegalArgumentException(
+                            "Cannot decode a string: the encoded bytes are not valid UTF-8.", e);
                 }
             }
         };

@@ -1,8 +1,10 @@
 package dev.pando;
 
 /**
- * The operation was started, but its outcome was not reported in time. It may have taken effect or may still do so, at
- * most once.
+ * The operation was started, but its outcome was not reported in time. It may have taken effect or may still do so.
+ *
+ * <p>Pando applies each call at most once, but a retry is a new call. Check the state before retrying, unless the
+ * operation is idempotent or the retry carries the same {@link ClientSession} sequence number.
  */
 public final class OutcomeUnknownException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader side of replication (§3.5): probes for the point where a follower's log matches, then pipelines entries
- * within limits. Requests are built together with a {@link Ready}, so each batches all entries available by then.
+ * within limits. An append request is built only when a {@link Ready} is taken, so that it holds every entry
+ * available by then.
  */
 final class Replication {
     private final MemberState state;

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param index the index of the last entry covered, 1 or more
  * @param term the term of that entry
- * @param timeMs the replicated time of that entry
+ * @param timeMs the time that the leader stamped on that entry, which is the same on every member
  * @param configuration the latest configuration at or before that index; committed, and possibly joint
  * @param removed the members removed up to that index, sorted
  */

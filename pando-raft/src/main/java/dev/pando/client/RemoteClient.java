@@ -391,7 +391,8 @@ public final class RemoteClient implements PandoClient {
         if (result.isDone() && !result.isCompletedExceptionally()) {
             return result.join();
         }
-        throw new OutcomeUnknownException(why + " The request was sent and may still be committed.", cause);
+        throw new OutcomeUnknownException(
+                why + " The request was sent and may still be committed, so a retry may duplicate it.", cause);
     }
 
     /** Waits for a call that has no side effects. */

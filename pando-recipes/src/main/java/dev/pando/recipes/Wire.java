@@ -41,7 +41,7 @@ final class Wire {
                 return number;
             }
         }
-        throw new IOException("A varint is longer than 10 bytes.");
+        throw new IOException("A number in a recipe's command, result or snapshot is longer than 10 bytes.");
     }
 
     /** @throws java.nio.charset.CharacterCodingException for an unpaired surrogate, which would not round-trip */

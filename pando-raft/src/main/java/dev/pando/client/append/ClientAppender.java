@@ -323,7 +323,8 @@ public final class ClientAppender {
     public void close(String why) {
         stopTimers();
         keepAlive.stop();
-        failSent(append -> new OutcomeUnknownException(why + " The request was sent and may still be committed."));
+        failSent(append -> new OutcomeUnknownException(
+                why + " The request was sent and may still be committed, so a retry may duplicate it."));
         failWaiting(append -> new NotDoneException(why + " The request was not sent."));
     }
 
@@ -455,7 +456,8 @@ public final class ClientAppender {
         int maxEntryBytes = peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes();
         failSent(append -> append.payload().length > maxEntryBytes
                 ? ClientAppend.tooLarge(append.payload().length, maxEntryBytes)
-                : new OutcomeUnknownException(why + " The request was sent and may have been committed earlier."));
+                : new OutcomeUnknownException(why
+                        + " The request was sent and may have been committed earlier, so a retry may duplicate it."));
         newSession();
         proceed();
     }

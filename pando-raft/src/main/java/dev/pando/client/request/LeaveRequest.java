@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks one specific member to leave its cluster. It uses its own connection, pinned to that member's id, so a failover
- * can never remove the wrong member. If the response is lost, a later membership (roster) without the member counts as
+ * can never remove the wrong member. If the response is lost, a later configuration without the member counts as
  * success. Runs on the client's event loop.
  */
 public final class LeaveRequest implements ConnectionHandler {

@@ -284,7 +284,8 @@ public final class MemberSession {
     public void close(RaftException cause) {
         closeCause = cause;
         List<Runnable> completions = failInFlight(() -> new OutcomeUnknownException(
-                "The append was sent, and the member stopped before the outcome was known: it may still be committed, at most once.",
+                "The append was sent, and the member stopped before the outcome was known. It may still be"
+                        + " committed, so a retry may duplicate it.",
                 cause));
         completions.addAll(failures(unsent, cause));
         unsent.clear();
@@ -333,7 +334,7 @@ public final class MemberSession {
         open = false;
         session = 0;
         complete(failInFlight(() -> new OutcomeUnknownException("The append was sent, and its session is gone ("
-                + detail + "): it may have been committed, at most once. Pando does not retry it.")));
+                + detail + "): it may have been committed, so a retry may duplicate it.")));
     }
 
     /** Empties the window, and returns the completions that fail its appends. */

@@ -171,7 +171,8 @@ public final class LocalRecovery implements Recovery {
         try {
             directory.close();
         } catch (IOException e) {
-            throw new StorageFailedException("The member's data could not be closed: " + e.getMessage(), e);
+            throw new StorageFailedException(
+                    "The files in " + directory.path() + " could not be closed: " + e.getMessage(), e);
         }
     }
 

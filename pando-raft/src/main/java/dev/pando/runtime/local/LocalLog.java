@@ -228,7 +228,8 @@ public final class LocalLog implements Log {
     private static RaftException abandon(PendingAppend<?> append, String why, @Nullable InterruptedException cause) {
         RaftException failure = append.withdraw()
                 ? new NotDoneException(why + "; it was not sent yet, and will not be appended.")
-                : new OutcomeUnknownException(why + "; it was sent and may still be committed, at most once.");
+                : new OutcomeUnknownException(
+                        why + "; it was sent and may still be committed, so a retry may duplicate it.");
         if (cause != null) {
             failure.initCause(cause);
         }
@@ -256,8 +257,8 @@ public final class LocalLog implements Log {
         dispatcher
                 .loop()
                 .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
-                        "The member stopped during log compaction. Either the previous or the new"
-                                + " snapshot is in effect.",
+                        "The member stopped during log compaction. The previous snapshot may still be in effect. After a restart, check the"
+                                + " snapshot's index and compact again if needed.",
                         reason))));
         dispatcher.loop().execute(() -> unsent.forEach(append -> append.failUnsent(reason)));
     }

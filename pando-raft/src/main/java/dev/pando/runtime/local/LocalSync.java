@@ -73,8 +73,9 @@ public final class LocalSync implements Sync {
                 timeoutMs,
                 () -> {
                     barrier.cancel(false);
-                    return new NoLeaderException("No leader confirmed the barrier in time. Try again; if the problem"
-                            + " persists, check that a majority of the voters is running.");
+                    return new NoLeaderException(
+                            "No leader confirmed the read barrier in time. Try again; if the problem"
+                                    + " persists, check that a majority of the voters is running.");
                 },
                 e -> {
                     barrier.cancel(false);

@@ -60,7 +60,9 @@ final class LeaveProcedure {
         }
         if (--ticksLeft < 0) {
             fail(new OutcomeUnknownException("Timed out leaving the cluster; the member keeps running. "
-                    + (lastRejection == null ? "Its own appends had not finished." : lastRejection)
+                    + (lastRejection == null
+                            ? "Appends submitted through this member were still pending."
+                            : lastRejection)
                     + " Retry the request to leave."));
             return;
         }

@@ -134,7 +134,9 @@ final class OnlineSnapshotRepair {
         long now = node.loop().nanoTime();
         if (node.isLeader() && now - nextTransferNanos >= 0) {
             nextTransferNanos = now + TRANSFER_INTERVAL * node.config().electionTimeoutNanos();
-            node.log().info("Transferring leadership: another member needs this member's snapshot, which is corrupt.");
+            node.log()
+                    .info("Transferring leadership: another member needs a snapshot, and this member's snapshot is"
+                            + " corrupt. This member replaces it by itself.");
             node.request(id -> new Event.Transfer(id, null), outcome -> {
                 if (outcome instanceof Outcome.Refused refused) {
                     node.log().info("Could not transfer leadership: {}", refused.detail());

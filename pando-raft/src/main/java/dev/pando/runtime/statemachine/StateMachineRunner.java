@@ -34,7 +34,7 @@ import org.slf4j.event.Level;
 
 /**
  * Applies committed entries to a member's state machines, in order and exactly once, and notifies the commands and
- * reads that wait for them. It may lag behind the node: an {@link EntryDispatcher} feeds it entries from memory or
+ * reads that wait for them. It may lag behind commits: an {@link EntryDispatcher} feeds it entries from memory or
  * disk. This class and the state machines run on the state machine loop. The public methods hand work over to that
  * loop, and are called on the node's event loop unless they say otherwise.
  */

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the one resumable transfer of a peer's snapshot, from the first chunk to installation. Thread-safe: its state
+ * Receives peers' snapshots, one at a time and resumably, from the first chunk to installation. Thread-safe: its state
  * is guarded by the monitor of {@link SnapshotDirectory}.
  */
 final class SnapshotTransfers {

@@ -1,7 +1,7 @@
 package dev.pando.testkit.explore;
 
 /**
- * The result of applying an {@link Action} to one member of the explored cluster.
+ * The result of applying an {@link Action} to one member in the model checker.
  *
  * @param next the id in {@link LocalSteps} of the member's resulting state
  * @param sent the ids in {@link Messages} of the messages that the member sends

@@ -138,7 +138,8 @@ public final class TcpTransport implements Transport {
         closingListeners.forEach(TcpListener::abortAll);
         closingConnections.forEach(TcpConnection::abort);
         if (!haveEnded && !context.threads().awaitEnd(END_TIMEOUT)) {
-            LOG.warn("The transport was closed while a handler had not returned; its thread ends when it does.");
+            LOG.warn("The transport was closed while a connection handler was still running. The handler's thread"
+                    + " ends when the handler returns.");
         }
         context.timer().end(END_TIMEOUT);
     }
