@@ -257,8 +257,8 @@ public final class LocalLog implements Log {
         dispatcher
                 .loop()
                 .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
-                        "The member stopped during log compaction. The previous snapshot may still be in effect. After a restart, check the"
-                                + " snapshot's index and compact again if needed.",
+                        "The member stopped during log compaction. The previous snapshot may still be in effect."
+                                + " After a restart, check the snapshot's index and compact again if needed.",
                         reason))));
         dispatcher.loop().execute(() -> unsent.forEach(append -> append.failUnsent(reason)));
     }

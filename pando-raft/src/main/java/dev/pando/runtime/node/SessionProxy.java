@@ -125,8 +125,8 @@ public final class SessionProxy implements Connection {
 
     private static OutcomeUnknownException timeoutFailure(ProxiedAppend append) {
         return new OutcomeUnknownException(
-                "The request timed out and may or may not take effect. If you retry it in the same session with the same"
-                        + " sequence number, it takes effect at most once." + append.lastRejection());
+                "The request timed out and may or may not take effect. If you retry it in the same session with"
+                        + " the same sequence number, it takes effect at most once." + append.lastRejection());
     }
 
     private static RaftException closedFailure(ProxiedAppend append) {
