@@ -1,13 +1,13 @@
 package dev.pando;
 
 /**
- * A member's state machines have halted because one of them failed to apply a command. The command stays in the log and
- * takes effect when they resume. The member itself keeps running: replication, elections and other members are
- * unaffected.
+ * A state machine has halted on a member, because it failed to apply an entry. Its commands stay in the log and take
+ * effect when it resumes. The member keeps running, and its other state machines keep serving.
  *
- * <p>If the cause is local to this member (out of memory, a missing file), close the member, fix the cause and resume
- * it; it then retries the command. If the command itself is the cause, every member halts at the same index. Resume the
- * members with a state machine that can handle the command, or {@linkplain Member#skip skip} it.
+ * <p>If the cause is local to this member (a missing file, an older version), close the member, fix the cause and
+ * resume it; it then retries the entry. If the command itself is the cause, the state machine halts at the same index
+ * on every member. Resume the members with a state machine that can handle the command, {@linkplain Member#skip skip}
+ * the command, or {@linkplain Member#retire retire} the state machine.
  */
 public final class MachineHaltedException extends RaftException {
     private static final long serialVersionUID = 1L;
@@ -17,6 +17,12 @@ public final class MachineHaltedException extends RaftException {
     /** @param index the index of the entry that could not be applied */
     public MachineHaltedException(String message, long index, Throwable cause) {
         super(message, cause, true);
+        this.index = index;
+    }
+
+    /** Creates an exception for a halt that another process reported. */
+    public MachineHaltedException(String message, long index) {
+        super(message, true);
         this.index = index;
     }
 

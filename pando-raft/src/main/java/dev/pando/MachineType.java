@@ -11,8 +11,11 @@ import java.util.zip.CRC32C;
  * @param name 1 to 100 characters. Must be the same on every member and must never change, because snapshots store it
  * @param commands the codec for commands and queries
  * @param results the codec for results
+ * @param kind what sort of state machine this is, such as {@code "ledger"}; up to 100 characters, or empty to state
+ *     none. The cluster records it with the name, and rejects members and calls that state another kind for that name.
+ *     Kinds that start with {@code pando/} belong to Pando's recipes
  */
-public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results) {
+public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results, String kind) {
     private static final int MAX_NAME = 100;
     private static final int IDS = 0xffff;
 
@@ -24,8 +27,17 @@ public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results
             throw new IllegalArgumentException(
                     "A state machine name must have 1 to " + MAX_NAME + " characters, but was '" + name + "'.");
         }
-        Objects.requireNonNull(commands);
-        Objects.requireNonNull(results);
+        Objects.requireNonNull(commands, "commands");
+        Objects.requireNonNull(results, "results");
+        if (kind.length() > MAX_NAME) {
+            throw new IllegalArgumentException(
+                    "A state machine kind must have at most " + MAX_NAME + " characters, but was '" + kind + "'.");
+        }
+    }
+
+    /** Creates a type that states no kind. */
+    public MachineType(String name, Codec<C> commands, Codec<R> results) {
+        this(name, commands, results, "");
     }
 
     /**

@@ -50,16 +50,15 @@ public interface Member extends AutoCloseable {
     ClientSession clientSession(String id);
 
     /**
-     * Makes the state machines of all members skip the command that halted them, and waits until this member's state
-     * machines are past it. The command takes effect nowhere and is rejected if it is retried.
+     * Makes all members skip the command that halted a state machine, and waits until this member has applied the
+     * request. The command takes effect nowhere and is rejected if it is retried.
      *
      * <p>This is for an operator who has diagnosed a command that halts every member. The request is rejected unless
      * the leader is halted at the same index. A member that did apply the command has diverged from the others, so its
-     * state machines then halt; replace it with a new member.
+     * state machine then halts; replace it with a new member.
      *
-     * @param index the index of the command, from {@link MachinesStatus#haltedIndex}
+     * @param index the index of the command, from {@link Status#machines}
      * @throws IllegalArgumentException if this member is not halted at that index; nothing has changed
-     * @throws MachineHaltedException if the state machines halt again during the call
      * @throws OutcomeUnknownException if no response arrives in time, the member is closed, or the thread is
      *     interrupted. The command may have been skipped; retry if the state machines are still halted
      * @throws NotDoneException if the leader is not halted at that index, there is no leader, or the member was closed
@@ -69,6 +68,26 @@ public interface Member extends AutoCloseable {
 
     /** Asynchronous form of {@link #skip}. */
     CompletableFuture<Void> skipAsync(long index);
+
+    /**
+     * Retires a state machine permanently, and waits until the change is committed. All members discard its state and
+     * reject its commands and queries, and they no longer have to register it. Its name cannot be used again. Succeeds
+     * if the state machine is already retired.
+     *
+     * @throws NotDoneException if the cluster has no such state machine or is below protocol level 2; nothing has
+     *     changed
+     * @throws NoLeaderException if no leader is reached in time; nothing has changed
+     * @throws OutcomeUnknownException if the request was sent but is not confirmed in time, the thread is interrupted
+     *     (its interrupt status stays set), or this member is closed; retry the call
+     */
+    default void retire(String machine) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement retire().");
+    }
+
+    /** Asynchronous form of {@link #retire}. Cancelling the future stops the wait, not the operation. */
+    default CompletableFuture<Void> retireAsync(String machine) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement retireAsync().");
+    }
 
     /** Returns the status of this member and what it knows of the others. This call is cheap and sends no request. */
     Status status();

@@ -240,6 +240,45 @@ public interface PandoClient extends AutoCloseable {
     CompletableFuture<Void> transferLeadershipAsync(MemberId target);
 
     /**
+     * Makes all members skip the command that halted a state machine, like {@link Member#skip} on the member that this
+     * client is connected to. Succeeds if the command is already skipped.
+     *
+     * @param index the index of the command, from {@link Status#machines}
+     * @throws NotDoneException if that member or the leader is not halted at that index; nothing has changed
+     * @throws NoLeaderException if no leader is reached within 30 s; nothing has changed
+     * @throws OutcomeUnknownException if the request was sent but is not confirmed within 30 s, the thread is
+     *     interrupted (its interrupt status stays set), or the client is closed; retry the call
+     */
+    default void skip(long index) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement skip().");
+    }
+
+    /** Asynchronous form of {@link #skip}. Cancelling the future stops the wait, not the operation. */
+    default CompletableFuture<Void> skipAsync(long index) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement skipAsync().");
+    }
+
+    /**
+     * Retires a state machine permanently, and waits until the change is committed. All members discard its state and
+     * reject its commands and queries, and they no longer have to register it. Its name cannot be used again. Succeeds
+     * if the state machine is already retired.
+     *
+     * @throws NotDoneException if the cluster has no such state machine or is below protocol level 2; nothing has
+     *     changed
+     * @throws NoLeaderException if no leader is reached in time; nothing has changed
+     * @throws OutcomeUnknownException if the request was sent but is not confirmed in time, the thread is interrupted
+     *     (its interrupt status stays set), or this client is closed; retry the call
+     */
+    default void retire(String machine) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement retire().");
+    }
+
+    /** Asynchronous form of {@link #retire}. Cancelling the future stops the wait, not the operation. */
+    default CompletableFuture<Void> retireAsync(String machine) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement retireAsync().");
+    }
+
+    /**
      * Closes the client. Pending appends fail with {@link OutcomeUnknownException} if they were sent, and with
      * {@link NotDoneException} otherwise. This method is idempotent.
      */

@@ -46,6 +46,7 @@ public final class RaftOptions {
     private final @Nullable MemberId replaces;
     private final int priority;
     private final int maxProtocolLevel;
+    private final boolean acceptMixedLog;
     private final @Nullable Duration removeSilentAfter;
     private final List<RegisteredMachine<?, ?>> machines;
     private final CompactionPolicy compaction;
@@ -69,6 +70,7 @@ public final class RaftOptions {
         this.replaces = values.replaces;
         this.priority = values.priority;
         this.maxProtocolLevel = values.maxProtocolLevel;
+        this.acceptMixedLog = values.acceptMixedLog;
         this.removeSilentAfter = values.removeSilentAfter;
         this.machines = values.machines;
         this.compaction = values.compaction;
@@ -374,6 +376,16 @@ public final class RaftOptions {
     }
 
     /**
+     * Opens a log that holds both raw entries and state machine commands, which protocol level 1 allowed by mistake.
+     * The other options decide what the log is from then on. Without state machines it is raw, and the commands are
+     * ordinary entries. With state machines, these ignore the raw entries, which compaction later deletes. Set it on
+     * every member until the cluster has reached protocol level 2. Default: such a log is rejected.
+     */
+    public RaftOptions acceptMixedLog() {
+        return with(b -> b.acceptMixedLog = true);
+    }
+
+    /**
      * Sets when a log with state machines is compacted. By default, it is compacted once it is as large as the latest
      * snapshot and at least 64 MiB.
      */
@@ -447,6 +459,11 @@ public final class RaftOptions {
         return priority;
     }
 
+    /** Returns whether {@link #acceptMixedLog} is set. */
+    public boolean acceptsMixedLog() {
+        return acceptMixedLog;
+    }
+
     /** Returns the cap on the protocol level, or 0 if there is none. */
     public int maxProtocolLevel() {
         return maxProtocolLevel;
@@ -499,6 +516,7 @@ public final class RaftOptions {
         values.replaces = replaces;
         values.priority = priority;
         values.maxProtocolLevel = maxProtocolLevel;
+        values.acceptMixedLog = acceptMixedLog;
         values.removeSilentAfter = removeSilentAfter;
         values.machines = machines;
         values.compaction = compaction;
@@ -531,6 +549,7 @@ public final class RaftOptions {
         private @Nullable MemberId replaces;
         private int priority;
         private int maxProtocolLevel;
+        private boolean acceptMixedLog;
         private @Nullable Duration removeSilentAfter;
         private List<RegisteredMachine<?, ?>> machines = List.of();
         private CompactionPolicy compaction = CompactionPolicy.bySize(64 << 20);

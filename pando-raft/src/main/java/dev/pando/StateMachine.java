@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param <R> the type of their results
  */
 public interface StateMachine<C, R> {
+    /** The value of {@link #nextDeadlineMs} when no timer is set. */
+    long NO_DEADLINE = Long.MAX_VALUE;
 
     /**
      * Applies a command. Each command is applied once, in log order. The effect and the result must depend only on the
@@ -25,8 +27,8 @@ public interface StateMachine<C, R> {
      * {@link CommandContext#random}, hash table iteration order or external input; otherwise members diverge
      * undetected.
      *
-     * <p>Any exception other than a rejection halts this member's state machines before this command until the operator
-     * fixes the cause (see {@link MachineHaltedException}). The state is then rebuilt, so no partial effect remains.
+     * <p>Any exception other than a rejection halts this state machine before this command until the operator fixes
+     * the cause (see {@link MachineHaltedException}). Its state is then rebuilt, so no partial effect remains.
      *
      * @return the result for the caller that submitted the command; must not be null or be modified by later commands
      * @throws CommandRejectedException to reject the command. A rejection is a regular result on all members, not a
@@ -42,6 +44,25 @@ public interface StateMachine<C, R> {
     R query(C query);
 
     /**
+     * Returns the earliest {@linkplain CommandContext#timeMs replicated time} at which {@link #onDeadline} must be
+     * called, or {@link #NO_DEADLINE} (the default). This is how a state machine sets a timer: it keeps its deadlines
+     * in its state, and thus in its snapshots. The method is called before each command, so it must be fast. It must
+     * depend only on the state and must not modify it.
+     */
+    default long nextDeadlineMs() {
+        return NO_DEADLINE;
+    }
+
+    /**
+     * Handles the deadlines up to {@code context.timeMs()}. It is called once replicated time has reached
+     * {@link #nextDeadlineMs}, at the same point of the log on every member: before this state machine's next command,
+     * or without one if the cluster is idle. It is called again for as long as a deadline stays due.
+     *
+     * <p>This method must be deterministic, like {@link #apply}. Any exception halts this state machine.
+     */
+    default void onDeadline(CommandContext context) {}
+
+    /**
      * Writes the whole state. This member applies no commands during the call, so a state machine with large state
      * should implement {@link #view}. There is no need to buffer or close the stream.
      */
@@ -52,7 +73,7 @@ public interface StateMachine<C, R> {
      *
      * @param in a stream that ends where the state ends. All data is verified before the stream reports its end, so
      *     corruption surfaces as an exception from the stream. There is no need to close it
-     * @throws IOException if the data is invalid; the member then stops
+     * @throws IOException if the data is invalid; this state machine then halts
      */
     void restore(InputStream in) throws IOException;
 

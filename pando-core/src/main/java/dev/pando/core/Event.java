@@ -2,6 +2,7 @@ package dev.pando.core;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
@@ -92,10 +93,28 @@ public sealed interface Event {
      *
      * @param level the new level; one that is not above the current level succeeds without a change
      * @param knownBy the other members known to support that level
+     * @param machines the catalog of state machines from the new level on
      */
-    record RaiseLevel(long requestId, int level, Set<MemberId> knownBy) implements Event {
+    record RaiseLevel(long requestId, int level, Set<MemberId> knownBy, List<CatalogEntry> machines) implements Event {
         public RaiseLevel {
             knownBy = Set.copyOf(knownBy);
+            machines = List.copyOf(machines);
+        }
+
+        /** Raises the level of a cluster without state machines. */
+        public RaiseLevel(long requestId, int level, Set<MemberId> knownBy) {
+            this(requestId, level, knownBy, List.of());
+        }
+    }
+
+    /**
+     * Replaces the catalog of state machines. Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
+     *
+     * @param machines the new catalog; one that equals the current catalog succeeds without a change
+     */
+    record SetCatalog(long requestId, List<CatalogEntry> machines) implements Event {
+        public SetCatalog {
+            machines = List.copyOf(machines);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.pando.core.Outcome.Reason;
 import dev.pando.core.StoredLog.ConfigurationAt;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
@@ -40,6 +41,10 @@ final class Membership {
 
     void onRaiseLevel(Event.RaiseLevel event) {
         whenLeading(event.requestId(), leader -> raiseLevel(leader, event));
+    }
+
+    void onSetCatalog(Event.SetCatalog event) {
+        whenLeading(event.requestId(), leader -> setCatalog(leader, event));
     }
 
     private void whenLeading(long requestId, Function<LeaderState, @Nullable Obstacle> attempt) {
@@ -139,9 +144,29 @@ final class Membership {
                                 + " has not recently confirmed that it supports protocol level " + event.level() + ".");
             }
         }
-        appending.append(leader, current.atLevel(event.level()));
+        appending.append(leader, current.atLevel(event.level()).withMachines(event.machines()));
         reportChange(event.requestId(), state.configurationAt());
         return null;
+    }
+
+    /** Replaces the catalog of state machines in a single step, as no voter changes. */
+    private @Nullable Obstacle setCatalog(LeaderState leader, Event.SetCatalog event) {
+        Configuration current = state.configuration();
+        if (current.level() < ProtocolLevel.MACHINE_CATALOG) {
+            return new Obstacle(
+                    Reason.IMPOSSIBLE,
+                    "The cluster is at protocol level " + current.level() + ", which has no catalog of state machines."
+                            + " Upgrade all members, and raise or unset maxProtocolLevel.");
+        }
+        Obstacle blocked = leader.transferTarget != null ? transferInProgress() : obstacle(leader);
+        if (blocked == null) {
+            Configuration next = current.withMachines(event.machines());
+            if (!next.equals(current)) {
+                appending.append(leader, next);
+            }
+            reportChange(event.requestId(), state.configurationAt());
+        }
+        return blocked;
     }
 
     /** Appends the first configuration on the way to the target. After a joint one, C_new follows automatically. */

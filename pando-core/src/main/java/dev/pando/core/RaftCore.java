@@ -110,6 +110,8 @@ public final class RaftCore {
             membership.onReaddress(readdress);
         } else if (event instanceof Event.RaiseLevel raise) {
             membership.onRaiseLevel(raise);
+        } else if (event instanceof Event.SetCatalog catalog) {
+            membership.onSetCatalog(catalog);
         } else if (event instanceof Event.Found found) {
             membership.onFound(found);
         } else if (event instanceof Event.Transfer transfer) {

@@ -1,14 +1,17 @@
 package dev.pando.admin;
 
+import dev.pando.Codec;
+import dev.pando.MachineType;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.transport.Packet;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An admin operation (a membership change or a leadership transfer) and its retry rules.
+ * An admin operation (a change of membership, leader or state machines) and its retry rules.
  *
  * @param failurePrefix the start of an error message, without a final period, stating that the operation did not take
  *     effect
@@ -52,5 +55,31 @@ public record AdminOperation(
                 true,
                 true,
                 id -> new Packet.Transfer(id, target, false));
+    }
+
+    public static AdminOperation skip(long index) {
+        if (index < 1) {
+            throw new IllegalArgumentException("The index to skip must be at least 1, not " + index + ".");
+        }
+        return new AdminOperation(
+                "Entry " + index + " was not skipped", true, false, false, id -> new Packet.Skip(id, index));
+    }
+
+    public static AdminOperation retirement(String machine) {
+        // Validates the name, which must fit in a packet.
+        String name = new MachineType<>(machine, Codec.bytes(), Codec.bytes()).name();
+        return new AdminOperation(
+                "State machine '" + name + "' was not retired",
+                true,
+                false,
+                true, // a retired state machine stays in the catalog, so a retry after success is not rejected
+                id -> new Packet.Retire(id, name, false));
+    }
+
+    /** Returns the protocol level that a connection needs for a request. */
+    public static int levelOf(Packet request) {
+        return request instanceof Packet.Skip || request instanceof Packet.Retire
+                ? ProtocolLevel.MACHINE_CATALOG
+                : ProtocolLevel.LOWEST;
     }
 }

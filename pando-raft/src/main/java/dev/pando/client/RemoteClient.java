@@ -280,6 +280,26 @@ public final class RemoteClient implements PandoClient {
     }
 
     @Override
+    public void skip(long index) {
+        awaitAdminOperation(skipAsync(index));
+    }
+
+    @Override
+    public CompletableFuture<Void> skipAsync(long index) {
+        return runAdmin(AdminOperation.skip(index));
+    }
+
+    @Override
+    public void retire(String machine) {
+        awaitAdminOperation(retireAsync(machine));
+    }
+
+    @Override
+    public CompletableFuture<Void> retireAsync(String machine) {
+        return runAdmin(AdminOperation.retirement(machine));
+    }
+
+    @Override
     public void reconfigure(Reconfiguration wanted) {
         awaitAdminOperation(reconfigureAsync(wanted));
     }

@@ -22,7 +22,7 @@ public final class StatusPackets {
 
     private StatusPackets() {}
 
-    /** @param requestId 0 for a ping or an unsolicited status; the packet then omits metrics and events */
+    /** @param requestId 0 for a ping or an unsolicited status; the packet then omits metrics, events and details */
     public static Packet.StatusReply packet(long requestId, Status status) {
         return new Packet.StatusReply(
                 requestId,
@@ -38,7 +38,15 @@ public final class StatusPackets {
                 status.protocolLevel(),
                 status.members().stream().map(StatusPackets::packet).toList(),
                 status.machines()
-                        .map(m -> new Packet.MachinesStatus(m.appliedIndex(), m.haltedIndex(), m.trouble()))
+                        .map(m -> new Packet.MachinesStatus(
+                                m.appliedIndex(),
+                                m.haltedIndex(),
+                                m.trouble(),
+                                requestId == 0
+                                        ? List.of()
+                                        : m.details().stream()
+                                                .map(StatusPackets::packet)
+                                                .toList()))
                         .orElse(null),
                 status.obstacle(),
                 requestId == 0
@@ -60,6 +68,14 @@ public final class StatusPackets {
                 member.lastContactMs(),
                 member.roundTripMicros(),
                 Math.max(0, member.protocolLevel()));
+    }
+
+    private static Packet.MachineStatus packet(MachinesStatus.MachineStatus status) {
+        return new Packet.MachineStatus(
+                new Packet.MachineRef(status.name(), status.kind()),
+                status.state(),
+                status.haltedIndex(),
+                status.trouble());
     }
 
     private static Packet.MemberEvent packet(MemberEvent event) {
@@ -109,7 +125,20 @@ public final class StatusPackets {
 
     private static Optional<MachinesStatus> machines(Packet.@Nullable MachinesStatus machines) {
         return Optional.ofNullable(machines)
-                .map(m -> new MachinesStatus(m.appliedIndex(), m.haltedIndex(), m.trouble()));
+                .map(m -> new MachinesStatus(
+                        m.appliedIndex(),
+                        m.haltedIndex(),
+                        m.trouble(),
+                        m.details().stream().map(StatusPackets::machine).toList()));
+    }
+
+    private static MachinesStatus.MachineStatus machine(Packet.MachineStatus status) {
+        return new MachinesStatus.MachineStatus(
+                status.machine().name(),
+                status.machine().kind(),
+                status.state(),
+                status.haltedIndex(),
+                status.trouble());
     }
 
     /** Converts the events, dropping kinds that this version does not know. */

@@ -8,6 +8,7 @@ import dev.pando.ClosedException;
 import dev.pando.NoLeaderException;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
 import dev.pando.transport.Verdict;
@@ -27,7 +28,7 @@ class FailoverConnectionTest {
         ClientEngine client = world.engine("nowhere:1", "a:1", "c:1", "b:1");
 
         assertThat(world.await(client.connect(seconds(10))))
-                .isEqualTo(new FailoverConnection.Peer("c:1", world.c.id(), FakeMember.MAX_ENTRY_BYTES));
+                .isEqualTo(new FailoverConnection.Peer("c:1", world.c.id(), FakeMember.MAX_ENTRY_BYTES, Hello.LEVEL));
     }
 
     @Test

@@ -21,7 +21,7 @@ public final class ReplicatedCounter {
     }
 
     static MachineType<CounterCommand, CounterCommand.Result> type(String name) {
-        return new MachineType<>(name, CounterCommand.CODEC, CounterCommand.Result.CODEC);
+        return new MachineType<>(name, CounterCommand.CODEC, CounterCommand.Result.CODEC, "pando/counter");
     }
 
     /**

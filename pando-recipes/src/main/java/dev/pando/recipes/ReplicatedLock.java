@@ -27,7 +27,7 @@ public final class ReplicatedLock {
     }
 
     static MachineType<LockCommand, LockCommand.Result> type(String name) {
-        return new MachineType<>(name, LockCommand.CODEC, LockCommand.Result.CODEC);
+        return new MachineType<>(name, LockCommand.CODEC, LockCommand.Result.CODEC, "pando/lock");
     }
 
     /**

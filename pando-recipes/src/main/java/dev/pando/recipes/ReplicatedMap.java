@@ -38,7 +38,7 @@ public final class ReplicatedMap {
     }
 
     static MachineType<MapCommand, MapCommand.Result> type(String name) {
-        return new MachineType<>(name, MapCommand.CODEC, MapCommand.Result.CODEC);
+        return new MachineType<>(name, MapCommand.CODEC, MapCommand.Result.CODEC, "pando/map");
     }
 
     /**

@@ -27,7 +27,7 @@ public final class ReplicatedQueue {
     }
 
     static MachineType<QueueCommand, QueueCommand.Result> type(String name) {
-        return new MachineType<>(name, QueueCommand.CODEC, QueueCommand.Result.CODEC);
+        return new MachineType<>(name, QueueCommand.CODEC, QueueCommand.Result.CODEC, "pando/queue");
     }
 
     /**

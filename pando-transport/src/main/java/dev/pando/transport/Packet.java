@@ -25,6 +25,16 @@ public sealed interface Packet {
     record Raft(Message message) implements Packet {}
 
     /**
+     * A state machine's name and kind, as a member has registered it or a client means it.
+     *
+     * @param kind empty if the state machine's type states none
+     */
+    record MachineRef(String name, String kind) {
+        /** The most state machines in one packet. Their ids are distinct and have 16 bits. */
+        public static final int MAX_MACHINES = 0xffff;
+    }
+
+    /**
      * Appends payloads under the session's sequence numbers from {@code firstSequence} on. Safe to retry.
      *
      * <p>With no payloads, it renews a client session that would otherwise expire, and the sequence number is ignored.
@@ -37,9 +47,23 @@ public sealed interface Packet {
      *     belongs to its own session. A non-leader rejects an append from a member instead of forwarding it again
      * @param machine the state machine that the payloads are commands for, 1 to 65,535; 0 for none
      * @param payloads at most {@link #MAX_PAYLOADS}
+     * @param target the state machine that a client means, or null if it is not stated. Needs protocol level 2
      */
-    record Append(long session, long opened, long firstSequence, boolean forwarded, int machine, List<byte[]> payloads)
+    record Append(
+            long session,
+            long opened,
+            long firstSequence,
+            boolean forwarded,
+            int machine,
+            List<byte[]> payloads,
+            @Nullable MachineRef target)
             implements Packet {
+        /** Creates an append that does not state its target. */
+        public Append(
+                long session, long opened, long firstSequence, boolean forwarded, int machine, List<byte[]> payloads) {
+            this(session, opened, firstSequence, forwarded, machine, payloads, null);
+        }
+
         /** The most payloads in one packet. Limited because small payloads take more memory than wire bytes. */
         public static final int MAX_PAYLOADS = 1 << 18;
     }
@@ -137,9 +161,20 @@ public sealed interface Packet {
      * @param machine the state machine's number, 1 to 65,535
      * @param freshness the required consistency
      * @param query the query, encoded by the state machine's command codec
+     * @param target the state machine that the client means, or null if it is not stated. Needs protocol level 2
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Query(long requestId, int machine, Freshness freshness, byte[] query) implements Packet {
+    record Query(
+            long requestId,
+            int machine,
+            Freshness freshness,
+            byte[] query,
+            @Nullable MachineRef target) implements Packet {
+        /** Creates a query that does not state its target. */
+        public Query(long requestId, int machine, Freshness freshness, byte[] query) {
+            this(requestId, machine, freshness, query, null);
+        }
+
         /** The consistency of a query. */
         public enum Freshness {
             /** The query sees everything committed before it was sent. */
@@ -164,6 +199,8 @@ public sealed interface Packet {
      * @param isReplica whether it joins as a non-voting read replica
      * @param replaced the member that it replaces because that member's disk is lost, or null
      * @param highestLevel the highest protocol level that the server supports
+     * @param machines the state machines that the server has registered, or null if they are not stated. Needs protocol
+     *     level 2
      */
     record Join(
             long requestId,
@@ -171,8 +208,20 @@ public sealed interface Packet {
             boolean isReplica,
             @Nullable MemberId replaced,
             int highestLevel,
-            boolean forwarded)
-            implements Packet {}
+            boolean forwarded,
+            @Nullable List<MachineRef> machines)
+            implements Packet {
+        /** Creates a request that does not state the server's state machines. */
+        public Join(
+                long requestId,
+                Server server,
+                boolean isReplica,
+                @Nullable MemberId replaced,
+                int highestLevel,
+                boolean forwarded) {
+            this(requestId, server, isReplica, replaced, highestLevel, forwarded, null);
+        }
+    }
 
     /** Confirms that the server is a learner, replica or voter as of the committed configuration at {@code index}. */
     record Joining(long requestId, ClusterId cluster, long index) implements Packet {}
@@ -182,6 +231,24 @@ public sealed interface Packet {
 
     /** Confirms that the committed configuration at {@code index} contains the requested change. */
     record Reconfigured(long requestId, long index, Configuration configuration) implements Packet {}
+
+    /**
+     * States the sender's state machines. A member sends it first on each connection that it opens to another. Needs
+     * protocol level 2.
+     */
+    record Registered(List<MachineRef> machines) implements Packet {}
+
+    /**
+     * Skips the entry at which a state machine has halted. Safe to retry. Answered by {@link Done} or {@link Refused}.
+     * Needs protocol level 2.
+     */
+    record Skip(long requestId, long index) implements Packet {}
+
+    /** Retires a state machine. Safe to retry. Answered by {@link Done} or {@link Refused}. Needs protocol level 2. */
+    record Retire(long requestId, String machine, boolean forwarded) implements Packet {}
+
+    /** Confirms that a request has taken effect. Needs protocol level 2. */
+    record Done(long requestId) implements Packet {}
 
     /** Asks the receiver to leave its cluster and stop. Answered by {@link Left} once it has left. */
     record Leave(long requestId) implements Packet {}
@@ -238,6 +305,18 @@ public sealed interface Packet {
 
         /** Returns a copy that answers another request. */
         public StatusReply withRequestId(long id) {
+            return with(id, machines);
+        }
+
+        /** Returns a copy for a receiver at protocol level 1, without the status of each state machine. */
+        public StatusReply withoutMachineDetails() {
+            MachinesStatus all = machines;
+            return with(
+                    requestId,
+                    all == null ? null : new MachinesStatus(all.appliedIndex(), all.haltedIndex(), all.trouble()));
+        }
+
+        private StatusReply with(long id, @Nullable MachinesStatus machinesStatus) {
             return new StatusReply(
                     id,
                     cluster,
@@ -251,7 +330,7 @@ public sealed interface Packet {
                     configurationIndex,
                     level,
                     members,
-                    machines,
+                    machinesStatus,
                     obstacle,
                     vitals);
         }
@@ -294,8 +373,23 @@ public sealed interface Packet {
      * @param appliedIndex the index up to which they have applied the log
      * @param haltedIndex the entry that could not be applied, or 0
      * @param trouble why it could not be applied; empty if there is no such entry
+     * @param details the status of each state machine. Needs protocol level 2, unless it is empty
      */
-    record MachinesStatus(long appliedIndex, long haltedIndex, String trouble) {}
+    record MachinesStatus(long appliedIndex, long haltedIndex, String trouble, List<MachineStatus> details) {
+        /** Creates a status without details. */
+        public MachinesStatus(long appliedIndex, long haltedIndex, String trouble) {
+            this(appliedIndex, haltedIndex, trouble, List.of());
+        }
+    }
+
+    /**
+     * The status of one state machine on one member.
+     *
+     * @param state {@code running}, {@code pending}, {@code halted} or {@code retired}
+     * @param haltedIndex the entry that it could not apply, or 0
+     * @param trouble why it could not apply that entry; empty if there is no such entry
+     */
+    record MachineStatus(MachineRef machine, String state, long haltedIndex, String trouble) {}
 
     /**
      * The status of one member.

@@ -1,18 +1,12 @@
 package dev.pando.core.membership;
 
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The members of a cluster (§4) and its protocol level. Configurations with the same members and level are equal and
- * have the same encoding. All lists are sorted by id.
+ * The members of a cluster (§4), its protocol level and its state machines. Equal configurations have the same
+ * encoding. Servers are sorted by id, and state machines by name.
  *
  * @param voters the members whose majority elects a leader and commits entries; in joint consensus, those of C_new
  *     (§4.3)
@@ -22,17 +16,16 @@ import java.util.stream.Stream;
  *     the voters of C_old that become replicas
  * @param level the protocol level, which determines the entries and messages allowed from here on. Every member
  *     supports it. It is at least {@link ProtocolLevel#LOWEST} and never decreases
+ * @param machines the catalog of state machines. From {@link ProtocolLevel#MACHINE_CATALOG} on, an empty catalog means
+ *     that the log is raw; below that level the catalog is always empty
  */
 public record Configuration(
-        List<Server> voters, List<Server> outgoing, List<Server> learners, List<Server> replicas, int level) {
-    private static final int WITHOUT_REPLICAS = 1;
-    private static final int WITH_REPLICAS = 2;
-
-    /** From this format on, the level follows the format byte, so that older versions can report it in an error. */
-    private static final int WITH_LEVEL = 3;
-
-    private static final int MAX_SERVERS = 1000;
-
+        List<Server> voters,
+        List<Server> outgoing,
+        List<Server> learners,
+        List<Server> replicas,
+        int level,
+        List<CatalogEntry> machines) {
     /** The configuration without members, which a member has until it receives one. */
     public static final Configuration EMPTY = of();
 
@@ -41,10 +34,21 @@ public record Configuration(
         outgoing = outgoing.stream().sorted().toList();
         learners = learners.stream().sorted().toList();
         replicas = replicas.stream().sorted().toList();
+        machines = machines.stream().sorted().toList();
         if (level < ProtocolLevel.LOWEST || level > ProtocolLevel.MAX) {
             throw new IllegalArgumentException(
                     "The cluster configuration has the invalid protocol level " + level + ".");
         }
+        if (!machines.isEmpty() && level < ProtocolLevel.MACHINE_CATALOG) {
+            throw new IllegalArgumentException(
+                    "A cluster configuration at protocol level " + level + " cannot list state machines.");
+        }
+    }
+
+    /** Creates a configuration without state machines. */
+    public Configuration(
+            List<Server> voters, List<Server> outgoing, List<Server> learners, List<Server> replicas, int level) {
+        this(voters, outgoing, learners, replicas, level, List.of());
     }
 
     /** Creates a configuration at the lowest protocol level. */
@@ -59,7 +63,17 @@ public record Configuration(
 
     /** Returns a copy with another protocol level. */
     public Configuration atLevel(int other) {
-        return new Configuration(voters, outgoing, learners, replicas, other);
+        return new Configuration(voters, outgoing, learners, replicas, other, machines);
+    }
+
+    /** Returns a copy with another catalog of state machines. */
+    public Configuration withMachines(List<CatalogEntry> others) {
+        return new Configuration(voters, outgoing, learners, replicas, level, others);
+    }
+
+    /** Returns the catalog's entry for a state machine. */
+    public Optional<CatalogEntry> machine(String name) {
+        return machines.stream().filter(entry -> entry.name().equals(name)).findFirst();
     }
 
     /** Returns whether this is a joint configuration, C_old,new (§4.3). */
@@ -117,35 +131,38 @@ public record Configuration(
 
     /** This configuration with one more learner. */
     public Configuration withLearner(Server learner) {
-        return new Configuration(voters, outgoing, plus(learners, learner), replicas, level);
+        return new Configuration(voters, outgoing, plus(learners, learner), replicas, level, machines);
     }
 
     /** This configuration with one more read replica. */
     public Configuration withReplica(Server replica) {
-        return new Configuration(voters, outgoing, learners, plus(replicas, replica), level);
+        return new Configuration(voters, outgoing, learners, plus(replicas, replica), level, machines);
     }
 
     /** This configuration with a learner or replica made a voter. */
     public Configuration withPromoted(MemberId id) {
         Server server = server(id).orElseThrow();
-        return new Configuration(plus(voters, server), outgoing, minus(learners, id), minus(replicas, id), level);
+        return new Configuration(
+                plus(voters, server), outgoing, minus(learners, id), minus(replicas, id), level, machines);
     }
 
     /** This configuration with a voter or learner made a replica. */
     public Configuration withDemoted(MemberId id) {
         Server server = server(id).orElseThrow();
-        return new Configuration(minus(voters, id), outgoing, minus(learners, id), plus(replicas, server), level);
+        return new Configuration(
+                minus(voters, id), outgoing, minus(learners, id), plus(replicas, server), level, machines);
     }
 
     /** This configuration with a new address for an existing member. */
     public Configuration withAddress(Server moved) {
         return new Configuration(
-                at(voters, moved), at(outgoing, moved), at(learners, moved), at(replicas, moved), level);
+                at(voters, moved), at(outgoing, moved), at(learners, moved), at(replicas, moved), level, machines);
     }
 
     /** This configuration without a member. */
     public Configuration without(MemberId id) {
-        return new Configuration(minus(voters, id), outgoing, minus(learners, id), minus(replicas, id), level);
+        return new Configuration(
+                minus(voters, id), outgoing, minus(learners, id), minus(replicas, id), level, machines);
     }
 
     /**
@@ -161,110 +178,22 @@ public record Configuration(
                 .count();
         return gone + come <= 1
                 ? target
-                : new Configuration(target.voters, voters, target.learners, target.replicas, level);
+                : new Configuration(target.voters, voters, target.learners, target.replicas, level, machines);
     }
 
     /** Returns C_new if this configuration is joint (§4.3), otherwise an equal configuration. */
     public Configuration settled() {
-        return new Configuration(voters, List.of(), learners, replicas, level);
+        return new Configuration(voters, List.of(), learners, replicas, level, machines);
     }
 
     /** Returns the payload of a {@code CONFIG} entry, in the oldest format that fits, so older members can read it. */
     public byte[] encode() {
-        int format = level > ProtocolLevel.LOWEST ? WITH_LEVEL : replicas.isEmpty() ? WITHOUT_REPLICAS : WITH_REPLICAS;
-        List<List<Server>> groups = format == WITHOUT_REPLICAS
-                ? List.of(voters, outgoing, learners)
-                : List.of(voters, outgoing, learners, replicas);
-        int length = format == WITH_LEVEL ? 1 + Short.BYTES : 1;
-        for (List<Server> group : groups) {
-            length += Short.BYTES;
-            for (Server server : group) {
-                length += 2 * Long.BYTES + Short.BYTES + utf8(server.address()).length;
-            }
-        }
-        ByteBuffer out = ByteBuffer.allocate(length);
-        out.put((byte) format);
-        if (format == WITH_LEVEL) {
-            out.putShort((short) level);
-        }
-        for (List<Server> group : groups) {
-            out.putShort((short) group.size());
-            for (Server server : group) {
-                byte[] address = utf8(server.address());
-                out.putLong(server.id().high()).putLong(server.id().low());
-                out.putShort((short) address.length).put(address);
-            }
-        }
-        return out.array();
+        return ConfigurationCodec.encode(this);
     }
 
     /** @throws IllegalArgumentException if the bytes are not a valid configuration or have a newer format */
     public static Configuration decode(byte[] encoded) {
-        ByteBuffer in = ByteBuffer.wrap(encoded);
-        try {
-            int format = Byte.toUnsignedInt(in.get());
-            int level = format >= WITH_LEVEL ? Short.toUnsignedInt(in.getShort()) : ProtocolLevel.LOWEST;
-            if (format < WITHOUT_REPLICAS || format > WITH_LEVEL) {
-                throw new IllegalArgumentException(
-                        "The cluster configuration has format " + format + " and protocol level "
-                                + level + ", but this version supports only formats 1 to 3. It was written by a newer "
-                                + "version.");
-            }
-            Configuration configuration = new Configuration(
-                    decodeServers(in),
-                    decodeServers(in),
-                    decodeServers(in),
-                    format == WITHOUT_REPLICAS ? List.of() : decodeServers(in),
-                    level);
-            if (in.hasRemaining()) {
-                throw new IllegalArgumentException(
-                        "The encoded cluster configuration has " + in.remaining() + " trailing bytes.");
-            }
-            if (!Arrays.equals(configuration.encode(), encoded)) {
-                throw new IllegalArgumentException(
-                        "The encoded cluster configuration is not canonical; for example, its servers are not sorted.");
-            }
-            return configuration;
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException(
-                    "The encoded cluster configuration is truncated after " + encoded.length + " bytes.", e);
-        }
-    }
-
-    private static List<Server> decodeServers(ByteBuffer in) {
-        int count = Short.toUnsignedInt(in.getShort());
-        if (count > MAX_SERVERS) {
-            throw new IllegalArgumentException(
-                    "The encoded cluster configuration lists " + count + " servers, which is above the limit.");
-        }
-        List<Server> servers = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            MemberId id = new MemberId(in.getLong(), in.getLong());
-            int length = Short.toUnsignedInt(in.getShort());
-            if (length > in.remaining()) {
-                throw new BufferUnderflowException();
-            }
-            byte[] address = new byte[length];
-            in.get(address);
-            servers.add(new Server(id, text(address)));
-        }
-        return servers;
-    }
-
-    private static String text(byte[] utf8) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(utf8))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException(
-                    "The encoded cluster configuration has a member address that is not valid UTF-8.", e);
-        }
-    }
-
-    private static byte[] utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+        return ConfigurationCodec.decode(encoded);
     }
 
     private static boolean has(List<Server> servers, MemberId id) {

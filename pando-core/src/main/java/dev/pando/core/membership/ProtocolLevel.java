@@ -6,11 +6,17 @@ package dev.pando.core.membership;
  * {@link Configuration#level}.
  */
 public final class ProtocolLevel {
-    /** The level at which every cluster starts. */
+    /** The level that every release supports. */
     public static final int LOWEST = 1;
 
+    /**
+     * The level from which configurations list the cluster's state machines. It also has timer entries, rejection
+     * entries and the packets that name a state machine.
+     */
+    public static final int MACHINE_CATALOG = 2;
+
     /** The highest level that this release supports. */
-    public static final int HIGHEST = 1;
+    public static final int HIGHEST = 2;
 
     /** The highest level that can be encoded. */
     static final int MAX = 0xffff;

@@ -87,8 +87,12 @@ public final class FailoverConnection {
         void onDisconnected();
     }
 
-    /** A member's address, and the details from its handshake. */
-    public record Peer(String address, MemberId id, int maxEntryBytes) {}
+    /**
+     * A member's address, and the details from its handshake.
+     *
+     * @param level the connection's protocol level; packets of a higher level must not be sent on it
+     */
+    public record Peer(String address, MemberId id, int maxEntryBytes, int level) {}
 
     public FailoverConnection(
             EventLoop loop, Transport transport, RandomGenerator random, KnownAddresses addresses, Owner owner) {
@@ -289,7 +293,7 @@ public final class FailoverConnection {
                 return;
             }
             addresses.setCluster(found);
-            peer = new Peer(address, welcome.member(), welcome.maxEntryBytes());
+            peer = new Peer(address, welcome.member(), welcome.maxEntryBytes(), welcome.level());
             isUp = true;
             cancelTimer();
             lastActivityNanos = loop.nanoTime();

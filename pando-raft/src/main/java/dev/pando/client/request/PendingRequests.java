@@ -133,6 +133,8 @@ public final class PendingRequests {
             return pending.get(reply.requestId());
         } else if (packet instanceof Packet.Reconfigured reply) {
             return pending.get(reply.requestId());
+        } else if (packet instanceof Packet.Done reply) {
+            return pending.get(reply.requestId());
         } else if (packet instanceof Packet.Transferred reply) {
             return pending.get(reply.requestId());
         } else if (packet instanceof Packet.Refused reply) {
@@ -252,7 +254,8 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable RaftException rejectionError(Refusal rejection) {
+        @Nullable
+        RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NoLeaderException("The member rejected the request: " + rejection.detail())
                     : null;
@@ -318,7 +321,8 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable RaftException rejectionError(Refusal rejection) {
+        @Nullable
+        RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NotDoneException(
                             "The member rejected the read of state " + machine + ": " + rejection.detail())
@@ -357,7 +361,13 @@ public final class PendingRequests {
             if (state.isAwaitingResponse()) {
                 return; // already sent on a connection that opened in the meantime
             }
-            if (!connection.send(state.nextAttempt(id))) {
+            Packet request = state.nextAttempt(id);
+            FailoverConnection.Peer peer = connection.peer();
+            if (connection.isUp() && peer != null && peer.level() < AdminOperation.levelOf(request)) {
+                String why = "The member at " + peer.address() + " supports only protocol level " + peer.level()
+                        + ". Upgrade it, and raise or unset its maxProtocolLevel.";
+                onRejection(new Refusal(Refusal.Code.INVALID, null, why));
+            } else if (!connection.send(request)) {
                 state.onSendFailed();
                 if (connection.isUp()) {
                     retryOrFail(null);
@@ -369,7 +379,9 @@ public final class PendingRequests {
         void onResponse(Packet response) {
             if (response instanceof Packet.Transferred transferred && transferred.leader() == null) {
                 retryOrFail(state.onResponseLost("The member could not determine the outcome."));
-            } else if (response instanceof Packet.Transferred || response instanceof Packet.Reconfigured) {
+            } else if (response instanceof Packet.Transferred
+                    || response instanceof Packet.Reconfigured
+                    || response instanceof Packet.Done) {
                 remove();
                 result.complete(null);
             }
@@ -384,7 +396,8 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable RaftException rejectionError(Refusal rejection) {
+        @Nullable
+        RaftException rejectionError(Refusal rejection) {
             return state.onRejection(rejection, true);
         }
 

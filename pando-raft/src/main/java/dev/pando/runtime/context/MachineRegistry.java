@@ -3,6 +3,7 @@ package dev.pando.runtime.context;
 import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.RegisteredMachine;
+import dev.pando.core.membership.CatalogEntry;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +35,13 @@ public final class MachineRegistry {
                 ? null
                 : "The leader has no state machine with id " + machine + "; it has: " + machineNames()
                         + ". Register the same state machines on every member.";
+    }
+
+    /** Returns the catalog of a cluster whose members all have these state machines. */
+    public List<CatalogEntry> asCatalog() {
+        return machines.stream()
+                .map(spec -> new CatalogEntry(spec.type().name(), spec.type().kind(), false))
+                .toList();
     }
 
     public String machineNames() {

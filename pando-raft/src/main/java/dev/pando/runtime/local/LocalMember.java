@@ -150,6 +150,16 @@ public final class LocalMember implements Member {
         });
     }
 
+    @Override
+    public void retire(String machine) {
+        awaitAdmin(retireAsync(machine), timeoutMs);
+    }
+
+    @Override
+    public CompletableFuture<Void> retireAsync(String machine) {
+        return runAdmin(AdminOperation.retirement(machine), timeoutMs);
+    }
+
     private PendingCommand<String> skipCommand(long index) {
         StateMachineRunner runner = components.machines;
         if (runner == null) {
@@ -194,7 +204,8 @@ public final class LocalMember implements Member {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable EntryTooLargeException checkSize(int bytes) {
+    @Nullable
+    EntryTooLargeException checkSize(int bytes) {
         return bytes <= node.config().maxEntryBytes()
                 ? null
                 : new EntryTooLargeException("A payload is " + bytes

@@ -67,7 +67,8 @@ public final class ClientConnection implements Connection {
                     append.firstSequence(),
                     append.forwarded(),
                     append.machine(),
-                    append.payloads());
+                    append.payloads(),
+                    append.target());
         } else if (packet instanceof Packet.OpenSession open) {
             return new Packet.OpenSession(
                     open.requestId(), use(open.session()), open.owner(), open.ttlMs(), open.forwarded());

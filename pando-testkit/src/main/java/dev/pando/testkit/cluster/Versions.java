@@ -12,8 +12,8 @@ import java.util.Set;
  * leaving the remaining older ones as they are.
  */
 final class Versions {
-    private static final int OLDER = ProtocolLevel.HIGHEST;
-    private static final int NEWER = ProtocolLevel.HIGHEST + 1;
+    private static final int OLDER = ProtocolLevel.HIGHEST - 1;
+    private static final int NEWER = ProtocolLevel.HIGHEST;
 
     private final int olderPerMille;
     private final SeededRandom random;

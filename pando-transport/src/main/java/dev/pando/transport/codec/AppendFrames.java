@@ -37,11 +37,18 @@ final class AppendFrames {
         out.flag(append.forwarded());
         out.u16(append.machine());
         out.blobs(append.payloads());
+        MachineFrames.writeTarget(append.target(), out);
     }
 
     private static Packet.Append append(Input in) throws WireFormatException {
         return new Packet.Append(
-                in.i64(), in.u63(), in.u63(), in.flag(), in.u16(), in.blobs(Packet.Append.MAX_PAYLOADS));
+                in.i64(),
+                in.u63(),
+                in.u63(),
+                in.flag(),
+                in.u16(),
+                in.blobs(Packet.Append.MAX_PAYLOADS),
+                MachineFrames.target(in));
     }
 
     private static void write(Packet.Appended appended, Output out) throws IOException {
@@ -141,11 +148,16 @@ final class AppendFrames {
         out.u16(query.machine());
         out.u8(code(query.freshness()));
         out.blob(query.query());
+        MachineFrames.writeTarget(query.target(), out);
     }
 
     private static Packet.Query query(Input in) throws WireFormatException {
         return new Packet.Query(
-                in.i64(), in.u16(), in.constant(Freshness.values(), AppendFrames::code, "consistency"), in.blob());
+                in.i64(),
+                in.u16(),
+                in.constant(Freshness.values(), AppendFrames::code, "consistency"),
+                in.blob(),
+                MachineFrames.target(in));
     }
 
     private static int code(Freshness freshness) {

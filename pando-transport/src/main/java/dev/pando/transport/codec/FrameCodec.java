@@ -39,7 +39,8 @@ public final class FrameCodec {
                     StatusFrames.TYPES,
                     TailFrames.TYPES,
                     StoredFrames.TYPES,
-                    SnapshotFrames.TYPES)
+                    SnapshotFrames.TYPES,
+                    MachineFrames.TYPES)
             .flatMap(List::stream)
             .toList();
 

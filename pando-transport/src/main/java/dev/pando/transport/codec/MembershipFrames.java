@@ -28,10 +28,21 @@ final class MembershipFrames {
         out.optionalMember(join.replaced());
         out.u16(join.highestLevel());
         out.flag(join.forwarded());
+        List<Packet.MachineRef> machines = join.machines();
+        if (machines != null) {
+            MachineFrames.writeRefs(machines, out);
+        }
     }
 
     private static Packet.Join join(Input in) throws WireFormatException {
-        return new Packet.Join(in.i64(), in.server(), in.flag(), in.optionalMember(), in.u16(), in.flag());
+        return new Packet.Join(
+                in.i64(),
+                in.server(),
+                in.flag(),
+                in.optionalMember(),
+                in.u16(),
+                in.flag(),
+                in.remaining() == 0 ? null : MachineFrames.refs(in));
     }
 
     private static void write(Packet.Joining joining, Output out) throws IOException {

@@ -1,5 +1,7 @@
 package dev.pando.transport.codec;
 
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.Collections;
@@ -23,6 +25,9 @@ final class StatusFrames {
 
     /** The size of an event whose strings are empty. */
     private static final int EVENT_BYTES = 3 * Long.BYTES + 2 * Short.BYTES + 1;
+
+    /** The size of a state machine's status whose strings are empty. */
+    private static final int MACHINE_BYTES = MachineFrames.REF_BYTES + 2 * Short.BYTES + Long.BYTES;
 
     private StatusFrames() {}
 
@@ -60,6 +65,15 @@ final class StatusFrames {
         }
         out.message(reply.obstacle());
         write(reply.vitals(), out);
+        if (machines != null && !machines.details().isEmpty()) {
+            out.u32(machines.details().size());
+            for (Packet.MachineStatus machine : machines.details()) {
+                MachineFrames.writeRef(machine.machine(), out);
+                out.text(machine.state());
+                out.u64(machine.haltedIndex());
+                out.message(machine.trouble());
+            }
+        }
     }
 
     private static void write(Packet.Vitals vitals, Output out) throws IOException {
@@ -80,22 +94,53 @@ final class StatusFrames {
     }
 
     private static Packet.StatusReply statusReply(Input in) throws WireFormatException {
+        long requestId = in.i64();
+        ClusterId cluster = in.cluster();
+        MemberId self = in.member();
+        long term = in.u63();
+        MemberId leader = in.optionalMember();
+        long commitIndex = in.u63();
+        long appliedIndex = in.u63();
+        long lastIndex = in.u63();
+        boolean canCommit = in.flag();
+        long configurationIndex = in.u63();
+        int level = in.u16();
+        List<Packet.MemberStatus> members = in.list(MEMBER_BYTES, MAX_MEMBERS, StatusFrames::member);
+        Packet.MachinesStatus machines = in.flag() ? new Packet.MachinesStatus(in.u63(), in.u63(), in.text()) : null;
+        String obstacle = in.text();
+        Packet.Vitals vitals =
+                new Packet.Vitals(metrics(in), in.list(EVENT_BYTES, Packet.Vitals.MAX_EVENTS, StatusFrames::event));
+        if (machines != null && in.remaining() > 0) {
+            machines = new Packet.MachinesStatus(
+                    machines.appliedIndex(), machines.haltedIndex(), machines.trouble(), machineDetails(in));
+        }
         return new Packet.StatusReply(
-                in.i64(),
-                in.cluster(),
-                in.member(),
-                in.u63(),
-                in.optionalMember(),
-                in.u63(),
-                in.u63(),
-                in.u63(),
-                in.flag(),
-                in.u63(),
-                in.u16(),
-                in.list(MEMBER_BYTES, MAX_MEMBERS, StatusFrames::member),
-                in.flag() ? new Packet.MachinesStatus(in.u63(), in.u63(), in.text()) : null,
-                in.text(),
-                new Packet.Vitals(metrics(in), in.list(EVENT_BYTES, Packet.Vitals.MAX_EVENTS, StatusFrames::event)));
+                requestId,
+                cluster,
+                self,
+                term,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                canCommit,
+                configurationIndex,
+                level,
+                members,
+                machines,
+                obstacle,
+                vitals);
+    }
+
+    private static List<Packet.MachineStatus> machineDetails(Input in) throws WireFormatException {
+        List<Packet.MachineStatus> details = in.list(
+                MACHINE_BYTES,
+                Packet.MachineRef.MAX_MACHINES,
+                each -> new Packet.MachineStatus(MachineFrames.ref(each), each.text(), each.u63(), each.text()));
+        if (details.isEmpty()) {
+            throw new WireFormatException("A status has an empty list of state machines, which must be left out.");
+        }
+        return details;
     }
 
     private static Map<String, Long> metrics(Input in) throws WireFormatException {

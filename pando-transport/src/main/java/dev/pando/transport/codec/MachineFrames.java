@@ -1,0 +1,90 @@
+package dev.pando.transport.codec;
+
+import dev.pando.transport.Packet;
+import dev.pando.transport.Packet.MachineRef;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes and decodes the frames that administer state machines (frame types 128 to 143), and the fields with which
+ * other frames name state machines. All of these need protocol level 2.
+ */
+final class MachineFrames {
+    static final List<FrameType<?>> TYPES = List.of(
+            new FrameType<>(128, Packet.Registered.class, MachineFrames::write, MachineFrames::registered),
+            new FrameType<>(129, Packet.Skip.class, MachineFrames::write, MachineFrames::skip),
+            new FrameType<>(130, Packet.Retire.class, MachineFrames::write, MachineFrames::retire),
+            new FrameType<>(131, Packet.Done.class, MachineFrames::write, MachineFrames::done));
+
+    /** The size of a reference whose strings are empty. */
+    static final int REF_BYTES = 2 * Short.BYTES;
+
+    private MachineFrames() {}
+
+    static void writeRef(MachineRef machine, Output out) throws IOException {
+        out.text(machine.name());
+        out.text(machine.kind());
+    }
+
+    static MachineRef ref(Input in) throws WireFormatException {
+        return new MachineRef(in.text(), in.text());
+    }
+
+    /** Writes a frame's last field, which is left out if it is null. */
+    static void writeTarget(@Nullable MachineRef target, Output out) throws IOException {
+        if (target != null) {
+            writeRef(target, out);
+        }
+    }
+
+    static @Nullable MachineRef target(Input in) throws WireFormatException {
+        return in.remaining() == 0 ? null : ref(in);
+    }
+
+    static void writeRefs(List<MachineRef> machines, Output out) throws IOException {
+        out.u32(machines.size());
+        for (MachineRef machine : machines) {
+            writeRef(machine, out);
+        }
+    }
+
+    static List<MachineRef> refs(Input in) throws WireFormatException {
+        return in.list(REF_BYTES, MachineRef.MAX_MACHINES, MachineFrames::ref);
+    }
+
+    private static void write(Packet.Registered registered, Output out) throws IOException {
+        writeRefs(registered.machines(), out);
+    }
+
+    private static Packet.Registered registered(Input in) throws WireFormatException {
+        return new Packet.Registered(refs(in));
+    }
+
+    private static void write(Packet.Skip skip, Output out) throws IOException {
+        out.u64(skip.requestId());
+        out.u64(skip.index());
+    }
+
+    private static Packet.Skip skip(Input in) throws WireFormatException {
+        return new Packet.Skip(in.i64(), in.u63());
+    }
+
+    private static void write(Packet.Retire retire, Output out) throws IOException {
+        out.u64(retire.requestId());
+        out.text(retire.machine());
+        out.flag(retire.forwarded());
+    }
+
+    private static Packet.Retire retire(Input in) throws WireFormatException {
+        return new Packet.Retire(in.i64(), in.text(), in.flag());
+    }
+
+    private static void write(Packet.Done done, Output out) throws IOException {
+        out.u64(done.requestId());
+    }
+
+    private static Packet.Done done(Input in) throws WireFormatException {
+        return new Packet.Done(in.i64());
+    }
+}
