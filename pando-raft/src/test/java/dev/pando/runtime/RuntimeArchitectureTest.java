@@ -35,12 +35,13 @@ final class RuntimeArchitectureTest {
         usesBaseAnd("peer");
         usesBaseAnd("log");
         usesBaseAnd("session");
-        usesBaseAnd("append", "peer", "session");
+        usesBaseAnd("catalog");
+        usesBaseAnd("append", "peer", "session", "catalog");
         usesBaseAnd("snapshot", "log", "session");
-        usesBaseAnd("statemachine", "log", "session", "append", "snapshot");
+        usesBaseAnd("statemachine", "log", "session", "catalog", "append", "snapshot");
         usesBaseAnd("read", "statemachine");
         usesBaseAnd("leadership", "peer", "append");
-        usesBaseAnd("membership", "peer", "append", "leadership");
+        usesBaseAnd("membership", "peer", "catalog", "append", "leadership");
         usesBaseAnd("repair", "peer", "snapshot", "statemachine");
         usesAllAbove("node");
         usesAllAbove("local");

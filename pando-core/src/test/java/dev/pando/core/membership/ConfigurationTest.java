@@ -109,11 +109,11 @@ class ConfigurationTest {
     @Test
     void aNewerFormatIsRefusedByName() {
         byte[] newer = JOINT.atLevel(7).encode();
-        newer[0] = 4;
+        newer[0] = 5;
         assertThatThrownBy(() -> Configuration.decode(newer))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("The cluster configuration has format 4 and protocol level 7, but this version supports "
-                        + "only formats 1 to 3. It was written by a newer version.");
+                .hasMessage("The cluster configuration has format 5 and protocol level 7, but this version supports "
+                        + "only formats 1 to 4. It was written by a newer version.");
     }
 
     @Test

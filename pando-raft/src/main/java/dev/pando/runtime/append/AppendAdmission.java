@@ -5,8 +5,9 @@ import dev.pando.core.Outcome;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.OperatorEntries;
 import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
@@ -43,7 +44,7 @@ final class AppendAdmission {
 
     private final NodeContext node;
     private final SessionTable appliedSessions;
-    private final MachineRegistry registry;
+    private final CommandValidator validator;
 
     /** The sessions at the end of this leader's log; null unless this member is a leader that is ready. */
     private @Nullable SessionTable latestSessions;
@@ -56,10 +57,10 @@ final class AppendAdmission {
 
     private long waitingBytes;
 
-    AppendAdmission(NodeContext node, SessionTable appliedSessions, MachineRegistry registry) {
+    AppendAdmission(NodeContext node, SessionTable appliedSessions, CommandValidator validator) {
         this.node = node;
         this.appliedSessions = appliedSessions;
-        this.registry = registry;
+        this.validator = validator;
     }
 
     /** @param sender the member whose own session the append is in; null for a client */
@@ -144,36 +145,58 @@ final class AppendAdmission {
         if (fresh.isEmpty()) {
             return;
         }
-        String problem = validate(append.machine(), fresh, session);
-        if (problem != null) {
-            reject.accept(rejection(append, invalid(problem), next));
+        Refusal unusable = validator.checkMachine(append.machine(), append.target(), session.owner());
+        if (unusable != null && unusable.code() != Refusal.Code.INVALID) {
+            reject.accept(rejection(append, unusable, next));
             return;
         }
-        long first = node.propose(new Proposal(EntryKind.DATA, append.session(), next, append.machine(), fresh));
-        if (first == 0) {
-            reject.accept(rejection(append, OVERLOADED, next));
-        } else {
-            Session.Run run = new Session.Run(next, fresh.size(), first, node.term());
-            session.append(run, node.core().lastTimeMs());
+        Refusal failure = null;
+        int valid = 0;
+        for (int i = 0; i < fresh.size() && failure == null; i++) {
+            String problem =
+                    unusable != null ? unusable.detail() : validator.checkPayload(append.machine(), fresh.get(i));
+            if (problem != null) {
+                failure = appendAll(session, append.machine(), fresh.subList(valid, i));
+                failure = failure != null ? failure : replace(session, append.machine(), problem);
+                valid = i + 1;
+            }
+        }
+        if (failure == null) {
+            failure = appendAll(session, append.machine(), valid == 0 ? fresh : fresh.subList(valid, fresh.size()));
+        }
+        if (failure != null) {
+            reject.accept(rejection(append, failure, session.lastSequence() + 1));
         }
     }
 
-    /** Returns why the payloads must not enter the log, or null if they may. */
-    private @Nullable String validate(int machine, List<byte[]> payloads, Session session) {
-        boolean isSkip = machine == MachineRegistry.SKIP_COMMANDS.id();
-        if (isSkip && session.owner() == null) {
-            return "Only a member can skip a command; clients cannot.";
+    /**
+     * Appends a rejection entry in place of a bad payload, if the cluster can. The rejection is then decided once, like
+     * any outcome, and the session's later payloads keep their sequence numbers.
+     *
+     * @return null if the entry was appended
+     */
+    private @Nullable Refusal replace(Session session, int machine, String problem) {
+        if (!validator.canReplace(machine)) {
+            return invalid(problem);
         }
-        String misdirected = registry.misdirected(machine);
-        if (misdirected != null) {
-            return misdirected;
+        byte[] payload = OperatorEntries.rejection(problem, node.config().maxEntryBytes());
+        return appendAll(session, OperatorEntries.MACHINE, List.of(payload));
+    }
+
+    /** Appends payloads under the session's next sequence numbers. Returns null if they were appended. */
+    private @Nullable Refusal appendAll(Session session, int machine, List<byte[]> payloads) {
+        if (payloads.isEmpty()) {
+            return null;
         }
-        for (byte[] payload : payloads) {
-            if (payload.length > node.config().maxEntryBytes()) {
-                return "A payload has " + payload.length + " bytes; this cluster's limit is "
-                        + node.config().maxEntryBytes() + ".";
-            }
+        long next = session.lastSequence() + 1;
+        long first = node.propose(new Proposal(EntryKind.DATA, session.id(), next, machine, payloads));
+        if (first == 0) {
+            return OVERLOADED;
         }
+        validator.accept(machine);
+        session.append(
+                new Session.Run(next, payloads.size(), first, node.term()),
+                node.core().lastTimeMs());
         return null;
     }
 

@@ -2,8 +2,10 @@ package dev.pando.runtime.append;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
-import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Connection;
@@ -22,6 +24,8 @@ public final class AppendRouter {
     private final SessionTable sessions;
     private final MemberSession memberSession;
     private final @Nullable CommandResultSource results;
+    private final CommandValidator validator;
+    private final PeerConnections peers;
     private final AppendAdmission admission;
     private final SessionOpener opener;
     private final ClientAcknowledger clients;
@@ -30,13 +34,16 @@ public final class AppendRouter {
             NodeContext node,
             SessionTable sessions,
             MemberSession memberSession,
-            MachineRegistry registry,
+            CommandValidator validator,
+            PeerConnections peers,
             @Nullable CommandResultSource results) {
         this.node = node;
         this.sessions = sessions;
         this.memberSession = memberSession;
         this.results = results;
-        this.admission = new AppendAdmission(node, sessions, registry);
+        this.admission = new AppendAdmission(node, sessions, validator);
+        this.validator = validator;
+        this.peers = peers;
         this.opener = new SessionOpener(node, sessions, memberSession, admission);
         this.clients = new ClientAcknowledger(node, opener, results);
     }
@@ -44,6 +51,13 @@ public final class AppendRouter {
     /** Handles an append from a client that is connected here. Duplicates of applied entries are acknowledged again. */
     public void fromClient(Connection client, Packet.Append append) {
         clients.attach(append.session(), client);
+        if (validator.isOnlyOnOthers(append.machine())) {
+            String why = "This member was started without the cluster's state machines. Use another member.";
+            node.respond(
+                    client,
+                    AppendAdmission.rejection(append, new Packet.Refusal(Packet.Refusal.Code.HALTED, null, why), 0));
+            return;
+        }
         CommandResultSource machines = append.machine() == 0 ? null : results;
         if (machines != null) {
             machines.watch(append.session());
@@ -64,7 +78,7 @@ public final class AppendRouter {
                 }
             }
         }
-        if (last > lastApplied && (machines == null || machines.status().haltedIndex() == 0)) {
+        if (last > lastApplied) {
             routeForClient(append, client);
         }
     }
@@ -80,12 +94,34 @@ public final class AppendRouter {
     }
 
     private void routeForClient(Packet.Append append, Connection client) {
-        route(node.isLeader() ? append : forwarded(append), null, rejection -> node.respond(client, rejection));
+        MemberId leader = node.core().leader();
+        Packet.MachineRef target = append.target();
+        if (leader == null || node.isLeader() || peers.level(leader) >= ProtocolLevel.MACHINE_CATALOG) {
+            route(
+                    node.isLeader() ? append : forwarded(append, target),
+                    null,
+                    rejection -> node.respond(client, rejection));
+            return;
+        }
+        // An older leader cannot be told which state machine the client means.
+        Packet.Refusal problem =
+                target == null || !peers.isOpen(leader) ? null : validator.checkMachine(append.machine(), target, null);
+        if (problem != null) {
+            node.respond(client, AppendAdmission.rejection(append, problem, append.firstSequence()));
+        } else {
+            route(forwarded(append, null), null, rejection -> node.respond(client, rejection));
+        }
     }
 
-    private static Packet.Append forwarded(Packet.Append append) {
+    private static Packet.Append forwarded(Packet.Append append, Packet.@Nullable MachineRef target) {
         return new Packet.Append(
-                append.session(), append.opened(), append.firstSequence(), true, append.machine(), append.payloads());
+                append.session(),
+                append.opened(),
+                append.firstSequence(),
+                true,
+                append.machine(),
+                append.payloads(),
+                target);
     }
 
     private void route(Packet.Append append, @Nullable MemberId sender, Consumer<Packet.AppendRefused> reject) {

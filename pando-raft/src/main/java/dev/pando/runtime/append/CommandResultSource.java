@@ -1,6 +1,5 @@
 package dev.pando.runtime.append;
 
-import dev.pando.MachinesStatus;
 import dev.pando.runtime.session.Session;
 import java.util.Collection;
 
@@ -14,7 +13,4 @@ public interface CommandResultSource {
 
     /** Sends the results of committed commands again, because their client retried them. */
     void resend(long session, Session.Run committed);
-
-    /** The progress of the state machines, and whether they have halted. Any thread. */
-    MachinesStatus status();
 }

@@ -1,5 +1,6 @@
 package dev.pando.runtime.append;
 
+import dev.pando.MachineHaltedException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.internal.CommandOutcome;
@@ -19,13 +20,13 @@ public final class CommittedCommands {
     private final long firstSequence;
     private final long firstIndex;
     private final PendingAppend<?>[] commands;
-    private final CommandOutcome<?>[] outcomes;
 
-    // Positions in the arrays: commands before "completed" have a completion, those before "settled" have an outcome,
-    // and those from "end" on were abandoned.
+    /** Each a {@link CommandOutcome}, or the exception of a halted state machine. */
+    private final Object[] outcomes;
+
+    // Positions in the arrays: commands before "completed" have a completion, and those before "settled" an outcome.
     private int completed;
     private int settled;
-    private int end;
 
     /**
      * @param firstIndex an index by which the state machines have applied the first command
@@ -36,20 +37,24 @@ public final class CommittedCommands {
         this.firstSequence = firstSequence;
         this.firstIndex = firstIndex;
         this.commands = commands;
-        this.outcomes = new CommandOutcome<?>[commands.length];
-        this.end = commands.length;
-    }
-
-    public int machine() {
-        return commands[0].machine();
+        this.outcomes = new Object[commands.length];
     }
 
     public boolean isSettled() {
-        return settled == end;
+        return settled == commands.length;
     }
 
     /** Records the outcome of an applied command, if it is the next one of these. */
     public void applied(long commandSession, long sequence, CommandOutcome<?> outcome) {
+        settle(commandSession, sequence, outcome);
+    }
+
+    /** Records that a command's state machine is halted, if the command is the next one of these. */
+    public void halted(long commandSession, long sequence, MachineHaltedException halt) {
+        settle(commandSession, sequence, halt);
+    }
+
+    private void settle(long commandSession, long sequence, Object outcome) {
         if (commandSession == session && sequence == firstSequence + settled) {
             outcomes[settled++] = outcome;
         }
@@ -63,7 +68,11 @@ public final class CommittedCommands {
             completed = to;
             completions.add(() -> {
                 for (int i = from; i < to; i++) {
-                    command(i).completeWith(outcomes[i]);
+                    if (outcomes[i] instanceof CommandOutcome<?> outcome) {
+                        command(i).completeWith(outcome);
+                    } else {
+                        command(i).fail((MachineHaltedException) outcomes[i]);
+                    }
                 }
             });
         }
@@ -75,7 +84,7 @@ public final class CommittedCommands {
      */
     public void completeUpTo(long index, ResultCache results, List<Runnable> completions) {
         drainCompletions(completions);
-        while (settled < end && firstIndex + settled <= index) {
+        while (settled < commands.length && firstIndex + settled <= index) {
             completions.add(completion(command(settled), results.find(session, firstSequence + settled)));
             completed = ++settled;
         }
@@ -91,11 +100,9 @@ public final class CommittedCommands {
         return () -> command.fail(lost);
     }
 
-    /** Removes and returns the unsettled commands from this index on, which this member will not apply. */
-    public List<PendingAppend<?>> abandonFrom(long index) {
-        int before = end;
-        end = (int) Math.max(settled, Math.min(end, index - firstIndex));
-        return Arrays.asList(commands).subList(end, before);
+    /** Returns the commands that have no outcome yet. */
+    public List<PendingAppend<?>> unsettled() {
+        return Arrays.asList(commands).subList(settled, commands.length);
     }
 
     private PendingCommand<?> command(int position) {

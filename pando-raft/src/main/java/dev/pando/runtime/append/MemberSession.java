@@ -2,6 +2,7 @@ package dev.pando.runtime.append;
 
 import dev.pando.Appended;
 import dev.pando.ClosedException;
+import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.core.entry.Entries;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -39,6 +41,7 @@ public final class MemberSession {
     private final Executor callbacks;
     private final LongSupplier random;
     private final int retryTicks;
+    private final Function<PendingAppend<?>, @Nullable String> precheck;
     private final LongConsumer opener;
     private final Consumer<Packet.Append> sender;
     private final Consumer<List<CommittedCommands>> resultWaiters;
@@ -71,6 +74,7 @@ public final class MemberSession {
     /**
      * @param callbacks completes the callers' futures, off the node's loop
      * @param random supplies 64 random bits, not 0
+     * @param precheck returns why an append must not be sent, or null if it may
      * @param opener asks the leader to open a session
      * @param sender sends an append to the leader; may call {@link #rejected} before it returns
      * @param resultWaiters receives committed commands that await their results, in log order
@@ -80,6 +84,7 @@ public final class MemberSession {
             Executor callbacks,
             LongSupplier random,
             int retryTicks,
+            Function<PendingAppend<?>, @Nullable String> precheck,
             LongConsumer opener,
             Consumer<Packet.Append> sender,
             Consumer<List<CommittedCommands>> resultWaiters) {
@@ -87,6 +92,7 @@ public final class MemberSession {
         this.callbacks = callbacks;
         this.random = random;
         this.retryTicks = retryTicks;
+        this.precheck = precheck;
         this.opener = opener;
         this.sender = sender;
         this.resultWaiters = resultWaiters;
@@ -110,7 +116,7 @@ public final class MemberSession {
         return unsent.size() + window.size();
     }
 
-    void add(List<PendingAppend<?>> appends) {
+    public void add(List<PendingAppend<?>> appends) {
         if (closeCause != null) {
             complete(failures(appends, closeCause));
             return;
@@ -119,7 +125,14 @@ public final class MemberSession {
             complete(failures(appends, new ClosedException(rejectionMessage)));
             return;
         }
-        unsent.addAll(appends);
+        for (PendingAppend<?> append : appends) {
+            String problem = precheck.apply(append);
+            if (problem == null) {
+                unsent.add(append);
+            } else if (append.withdraw()) {
+                complete(List.of(() -> append.fail(new NotDoneException(problem))));
+            }
+        }
         sendPending();
     }
 

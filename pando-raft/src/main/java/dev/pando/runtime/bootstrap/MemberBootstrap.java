@@ -5,9 +5,12 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.backup.BackupReader;
+import dev.pando.core.StoredLog;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.EventLoop;
+import dev.pando.runtime.catalog.StartupCheck;
 import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeConfig;
@@ -161,6 +164,7 @@ public final class MemberBootstrap {
             log.setMember(identity.member());
             LogStore store = directory.openGroup(NodeConfig.GROUP);
             log.setTerm(store.recoveredHardState().term());
+            checkMachines(store, path);
             if (!identity.equals(directory.identity().orElseThrow())) {
                 directory.save(identity); // saved last, so that an unusable log leaves the directory unchanged
             }
@@ -176,6 +180,18 @@ public final class MemberBootstrap {
         } catch (CorruptLogException e) {
             log.warn("{} The member can't start until it has fetched the missing data from other members.", e.damage());
             throw e;
+        }
+    }
+
+    private void checkMachines(LogStore store, Path path) {
+        List<StoredLog.ConfigurationAt> known = store.recoveredLog().configurations();
+        Configuration latest = known.isEmpty()
+                ? Configuration.EMPTY
+                : known.get(known.size() - 1).configuration();
+        String mismatch = StartupCheck.mismatch(options, latest, () -> ContentSurvey.of(store));
+        if (mismatch != null) {
+            throw new InvalidDataException(
+                    "The options do not fit the data in " + path + ", which is unchanged. " + mismatch);
         }
     }
 
@@ -226,11 +242,13 @@ public final class MemberBootstrap {
             }
             acceptor.attach(node);
             node.start();
-            if (identity.state() == Identity.State.FOUNDING && empty) {
-                node.bootstrapCluster();
-            } else if (joining) {
-                node.components().lifecycle.join(identity.admission());
-            }
+            afterMachinesAreCreated(node, resources, () -> {
+                if (identity.state() == Identity.State.FOUNDING && empty) {
+                    node.bootstrapCluster();
+                } else if (joining) {
+                    node.components().lifecycle.join(identity.admission());
+                }
+            });
             participating.complete(null);
         };
         boolean resumed =
@@ -258,5 +276,18 @@ public final class MemberBootstrap {
                                                 config.electionTimeoutNanos())
                                         .start(begin, node::fail));
         return resumed ? participating : resources.voting();
+    }
+
+    /** Runs a task on the node's loop, unless a state machine's factory stops the member first. */
+    private static void afterMachinesAreCreated(RaftNode node, NodeResources resources, Runnable task) {
+        if (node.components().machines == null) {
+            task.run();
+            return;
+        }
+        resources.loops().machines.execute(() -> node.loop().execute(() -> {
+            if (!node.isStopped()) {
+                task.run();
+            }
+        }));
     }
 }

@@ -7,7 +7,6 @@ import dev.pando.InterruptedOperationException;
 import dev.pando.Log;
 import dev.pando.Machine;
 import dev.pando.MachineType;
-import dev.pando.MachinesStatus;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.NotDoneException;
@@ -24,7 +23,6 @@ import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Futures;
 import dev.pando.internal.PendingCalls;
-import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.membership.MembershipLifecycle;
@@ -32,14 +30,12 @@ import dev.pando.runtime.node.NodeComponents;
 import dev.pando.runtime.node.ProxiedAppend;
 import dev.pando.runtime.node.RaftNode;
 import dev.pando.runtime.node.SessionProxy;
-import dev.pando.runtime.statemachine.SkipRegistry;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -130,24 +126,26 @@ public final class LocalMember implements Member {
 
     @Override
     public CompletableFuture<Void> skipAsync(long index) {
-        PendingCommand<String> operation = skipCommand(index);
-        return clusterStatus().thenCompose(status -> {
-            boolean isLeaders = status.leader().equals(Optional.of(status.self()));
-            if (!isLeaders) {
-                return CompletableFuture.failedFuture(new NotDoneException(
-                        "No leader could be reached, so entry " + index + " was not skipped. Try again."));
-            }
-            long haltedIndex =
-                    status.machines().map(MachinesStatus::haltedIndex).orElse(0L);
-            if (haltedIndex != index) {
-                return CompletableFuture.failedFuture(new NotDoneException(
-                        "Nothing was skipped, because the leader's state machines are not halted at "
-                                + index
-                                + ". The failure may be local to this member. Fix the cause and resume the member,"
-                                + " or replace it."));
-            }
-            return log.submitAsync(operation).thenApply(result -> null);
-        });
+        String obstacle = components.skips.whyNotSkippable(index);
+        if (obstacle != null) {
+            throw new IllegalArgumentException("Cannot skip entry " + index + ": " + obstacle);
+        }
+        CompletableFuture<Void> skipped = new CompletableFuture<>();
+        waiters.add(
+                skipped,
+                () -> skipped.completeExceptionally(new OutcomeUnknownException(
+                        "The member was closed before the skip request completed; the command may still be skipped.")));
+        node.loop().execute(() -> components
+                .skips
+                .skip(index)
+                .whenComplete((result, failure) -> callbacks.execute(() -> {
+                    if (failure == null) {
+                        skipped.complete(null);
+                    } else {
+                        skipped.completeExceptionally(failure);
+                    }
+                })));
+        return skipped;
     }
 
     @Override
@@ -158,15 +156,6 @@ public final class LocalMember implements Member {
     @Override
     public CompletableFuture<Void> retireAsync(String machine) {
         return runAdmin(AdminOperation.retirement(machine), timeoutMs);
-    }
-
-    private PendingCommand<String> skipCommand(long index) {
-        StateMachineRunner runner = components.machines;
-        if (runner == null) {
-            throw new IllegalArgumentException("Member " + self + " has no state machines.");
-        }
-        runner.halts().checkIsHaltedAt(index);
-        return log.target(SkipRegistry.TYPE).pending(index);
     }
 
     @Override
@@ -369,6 +358,19 @@ public final class LocalMember implements Member {
     public void closeImmediately() {
         node.loop().execute(() -> node.stop(null));
         await(closed.handle((done, cause) -> null), timeoutMs, "The member did not stop in time.");
+    }
+
+    /**
+     * Gives up a join that has failed, before the member is closed.
+     *
+     * @return completes, when the member can stop without remaining a voter, with whether it had to leave the cluster
+     */
+    public CompletableFuture<Boolean> abandonJoin() {
+        CompletableFuture<Boolean> hasLeft = new CompletableFuture<>();
+        Runnable finish = () -> hasLeft.complete(components.lifecycle.hasLeft());
+        node.loop().execute(() -> components.lifecycle.abandonJoin().thenRun(finish));
+        waiters.add(hasLeft, finish);
+        return hasLeft;
     }
 
     /** Describes the errors from the addresses that this member tried to join through. */

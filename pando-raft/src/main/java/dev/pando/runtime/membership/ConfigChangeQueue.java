@@ -4,9 +4,11 @@ import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.StoredLog.ConfigurationAt;
 import dev.pando.core.membership.Change;
+import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
+import dev.pando.runtime.catalog.CatalogManager;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.peer.IncarnationRegistry;
 import dev.pando.runtime.peer.PeerDialer;
@@ -16,10 +18,11 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues the membership changes requested from this leader and runs them one at a time, in order. A request completes
+ * Queues the configuration changes requested from this leader and runs them one at a time, in order. A request completes
  * when its configuration commits (§4.1) or, with joint consensus, when the final configuration commits (§4.3). Runs on
  * the node's event loop.
  */
@@ -33,6 +36,7 @@ public final class ConfigChangeQueue {
     private final ProtocolLevelManager levels;
     private final IncarnationRegistry incarnations;
     private final PeerDialer dialer;
+    private final CatalogManager catalog;
     private final ArrayDeque<PendingChange> waiting = new ArrayDeque<>();
 
     /** Whether the head of {@link #waiting} has been submitted to the Raft core and awaits its response. */
@@ -55,14 +59,17 @@ public final class ConfigChangeQueue {
     private boolean isAppendedJoint;
 
     /**
-     * A pending membership change.
+     * A pending change.
      *
+     * @param check returns why the change is rejected, or null; called right before each attempt
+     * @param change builds the Raft core's event from a request id
      * @param join null unless this is a join request
      * @param response builds the response from the index of the committed configuration
      */
     private record PendingChange(
             long requestId,
-            Reconfiguration change,
+            Supplier<Packet.@Nullable Refusal> check,
+            LongFunction<Event> change,
             Packet.@Nullable Join join,
             LongFunction<Packet> response,
             Consumer<Packet> reply) {
@@ -72,7 +79,12 @@ public final class ConfigChangeQueue {
     }
 
     public ConfigChangeQueue(
-            NodeContext node, ProtocolLevelManager levels, IncarnationRegistry incarnations, PeerDialer dialer) {
+            NodeContext node,
+            ProtocolLevelManager levels,
+            IncarnationRegistry incarnations,
+            PeerDialer dialer,
+            CatalogManager catalog) {
+        this.catalog = catalog;
         this.levels = levels;
         this.incarnations = incarnations;
         this.dialer = dialer;
@@ -82,7 +94,8 @@ public final class ConfigChangeQueue {
     public void join(Packet.Join join, Consumer<Packet> reply) {
         add(new PendingChange(
                 join.requestId(),
-                admission(join),
+                () -> checkJoin(join),
+                id -> new Event.Reconfigure(id, admission(join)),
                 join,
                 index -> new Packet.Joining(join.requestId(), node.cluster(), index),
                 reply));
@@ -103,9 +116,25 @@ public final class ConfigChangeQueue {
     public void reconfigure(Packet.Reconfigure reconfigure, Consumer<Packet> reply) {
         add(new PendingChange(
                 reconfigure.requestId(),
-                reconfigure.reconfiguration(),
+                () -> null,
+                id -> new Event.Reconfigure(id, reconfigure.reconfiguration()),
                 null,
-                index -> new Packet.Reconfigured(reconfigure.requestId(), index, node.configuration()),
+                index -> new Packet.Reconfigured(reconfigure.requestId(), index, members()),
+                reply));
+    }
+
+    /** Returns the configuration without the catalog, which the caller does not need and may be too old to decode. */
+    private Configuration members() {
+        return node.configuration().withMachines(List.of());
+    }
+
+    public void retire(Packet.Retire retire, Consumer<Packet> reply) {
+        add(new PendingChange(
+                retire.requestId(),
+                () -> catalog.checkRetirement(retire.machine()),
+                id -> new Event.SetCatalog(id, catalog.withRetired(retire.machine())),
+                null,
+                index -> new Packet.Done(retire.requestId()),
                 reply));
     }
 
@@ -179,14 +208,14 @@ public final class ConfigChangeQueue {
             readdress(pending, join.server());
             return;
         }
-        Packet.Refusal rejection = join == null ? null : checkJoin(join);
+        Packet.Refusal rejection = pending.check().get();
         if (rejection != null) {
             rejectFirst(pending, rejection);
             return;
         }
         submitted = true;
         deferred = false;
-        node.request(id -> new Event.Reconfigure(id, pending.change()), outcome -> onOutcome(pending, outcome));
+        node.request(pending.change(), outcome -> onOutcome(pending, outcome));
     }
 
     /** Checks the conditions for joining that the Raft core does not check. Returns the rejection, or null. */
@@ -201,6 +230,12 @@ public final class ConfigChangeQueue {
                             + join.server().id().brief() + " supports at most level " + join.highestLevel()
                             + ". Upgrade Pando on that member, or raise its protocol level limit"
                             + " (maxProtocolLevel).");
+        }
+        boolean isKnown = node.configuration().contains(join.server().id())
+                || node.core().wasRemoved(join.server().id());
+        Packet.Refusal mismatch = isKnown && join.machines() == null ? null : catalog.checkJoin(join);
+        if (mismatch != null) {
+            return mismatch;
         }
         MemberId replaced = join.replaced();
         return replaced == null ? null : checkReplaceable(replaced);

@@ -1,8 +1,10 @@
 package dev.pando.runtime.membership;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
+import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.peer.PeerDialer;
@@ -42,6 +44,9 @@ final class JoinProcedure {
     private final Backoff backoff;
     private boolean isStopped;
 
+    /** Whether the last request went to a member that is too old to check this member's state machines. */
+    private boolean isUnchecked;
+
     JoinProcedure(
             NodeContext node,
             NodeResources resources,
@@ -68,6 +73,10 @@ final class JoinProcedure {
         if (attempt != null) {
             attempt.stop();
         }
+    }
+
+    boolean isUnchecked() {
+        return isUnchecked;
     }
 
     /** Describes the latest status or error from each address. Called by any thread. */
@@ -161,12 +170,13 @@ final class JoinProcedure {
                     .identity()
                     .setCluster(
                             welcome.cluster(),
-                            () -> sendJoin(opened),
+                            () -> sendJoin(opened, welcome.level()),
                             full -> fail(String.valueOf(full.getMessage()), null));
         }
 
-        private void sendJoin(Connection opened) {
+        private void sendJoin(Connection opened, int level) {
             if (!isFinished) {
+                isUnchecked = level < ProtocolLevel.MACHINE_CATALOG;
                 Server self = new Server(node.self(), node.advertised());
                 opened.send(
                         node.group(),
@@ -176,7 +186,12 @@ final class JoinProcedure {
                                 admission.isReplica(),
                                 admission.replaced(),
                                 levels.highest(),
-                                false));
+                                false,
+                                isUnchecked
+                                        ? null
+                                        : new MachineRegistry(
+                                                        node.config().options().machines())
+                                                .refs()));
             }
         }
 

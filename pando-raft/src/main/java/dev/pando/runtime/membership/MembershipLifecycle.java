@@ -32,6 +32,7 @@ public final class MembershipLifecycle {
     private final PeerDialer dialer;
     private final NodeResources resources;
     private volatile @Nullable JoinProcedure joining;
+    private @Nullable JoinAbandonment abandonment;
     private @Nullable LeaveProcedure leaving;
     private @Nullable ShutdownHandover handover;
 
@@ -68,6 +69,9 @@ public final class MembershipLifecycle {
     }
 
     public void tick() {
+        if (abandonment != null) {
+            abandonment.tick();
+        }
         if (leaving != null) {
             leaving.tick();
         }
@@ -89,6 +93,34 @@ public final class MembershipLifecycle {
 
     void joinRejected(String detail) {
         resources.voting().completeExceptionally(new JoinException("The cluster refused the join request. " + detail));
+    }
+
+    /**
+     * Fails the join, if it is still in progress and the cluster was too old to check this member's state machines.
+     *
+     * @return whether the join has failed
+     */
+    public boolean failUncheckedJoin(String problem) {
+        JoinProcedure procedure = joining;
+        return procedure != null
+                && procedure.isUnchecked()
+                && resources
+                        .voting()
+                        .completeExceptionally(new JoinException("This member cannot serve the cluster. " + problem));
+    }
+
+    /** Gives up joining. The future completes when the member can stop without remaining a voter. */
+    public CompletableFuture<Void> abandonJoin() {
+        stopJoining();
+        JoinAbandonment started = new JoinAbandonment(node, this);
+        abandonment = started;
+        started.tick();
+        return started.future();
+    }
+
+    /** Returns whether this member must not acknowledge entries, so that the leader does not promote it. */
+    public boolean withholdsAcknowledgements() {
+        return abandonment != null && abandonment.withholdsAcknowledgements();
     }
 
     /** Describes the responses to the join requests so far; empty if none were sent. Called by any thread. */

@@ -72,7 +72,7 @@ public final class NodeMonitor {
         };
     }
 
-    public void failed(String detail, Throwable cause) {
+    public void failed(String detail, @Nullable Throwable cause) {
         record(MemberEvent.Kind.FAILURE, null, detail, cause);
     }
 

@@ -1,6 +1,5 @@
 package dev.pando.runtime.node;
 
-import dev.pando.InvalidDataException;
 import dev.pando.core.Event;
 import dev.pando.core.RaftCore;
 import dev.pando.core.SnapshotPoint;
@@ -10,9 +9,12 @@ import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.context.IdentityStore;
+import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.OperatorEntries;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotListener;
@@ -58,11 +60,13 @@ final class CommitPipeline implements SnapshotListener {
         observer.applies(core, entries);
         for (EntryRun run : Entries.runsOf(entries)) {
             components.sessions.apply(run);
+            if (components.usage.applied(run.first())) {
+                checkFirstUse(run.first());
+            }
         }
         components.monitor.metrics().applied(entries);
         components.statusPublisher.progressed();
         if (components.machines == null) {
-            checkNoCommands(entries);
             components.dispatcher.applied(entries, core.durableIndex());
             components.memberSession.applied(entries);
         } else {
@@ -79,15 +83,27 @@ final class CommitPipeline implements SnapshotListener {
         }
     }
 
-    private void checkNoCommands(List<LogEntry> entries) {
-        for (EntryRun run : Entries.runsOf(entries)) {
-            LogEntry entry = run.first();
-            if (entry.machine() != 0) {
-                node.fail(new InvalidDataException("Entry " + entry.index()
-                        + " is a state machine command, but this member was started without state machines."
-                        + " Register the cluster's state machines with RaftOptions.machine, then resume the member."));
-                return;
-            }
+    /**
+     * Checks the first raw entry, or a state machine's first entry, against this member's options. A member that cannot
+     * serve it keeps replicating and voting, so that the mistake does not cost the quorum.
+     */
+    private void checkFirstUse(LogEntry entry) {
+        MachineRegistry registry = components.registry;
+        int machine = entry.machine();
+        boolean fits = machine == 0
+                ? registry.isRaw()
+                : registry.type(machine) != null || (machine == OperatorEntries.MACHINE && !registry.isRaw());
+        if (fits || node.config().options().acceptsMixedLog()) {
+            return;
+        }
+        String problem = "Entry " + entry.index()
+                + (machine == 0 ? " is a raw entry" : " is for the state machine with id " + machine)
+                + ", but this member's state machines are: " + registry.machineNames()
+                + ". Register the same state machines as on the other members, with RaftOptions.machine (in the CLI, --map).";
+        boolean isRawByCatalog = node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG
+                && node.configuration().machines().isEmpty();
+        if (!components.lifecycle.failUncheckedJoin(problem) && registry.isRaw() && !isRawByCatalog) {
+            components.monitor.failed(problem, null); // state machines report their own halts
         }
     }
 

@@ -3,6 +3,7 @@ package dev.pando.runtime.node;
 import dev.pando.Roster;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.runtime.session.ClientConnection;
 import dev.pando.transport.Connection;
@@ -168,11 +169,13 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     }
 
     @Override
-    public ConnectionHandler accepted(Connection connection, Hello hello) {
+    public ConnectionHandler accepted(Connection inbound, Hello hello) {
         RaftNode target = node;
         if (target == null) {
             throw new IllegalStateException("A connection was accepted before a node was attached.");
         }
+        boolean isLevelOne = Math.min(hello.maxLevel(), highestLevel) == ProtocolLevel.LOWEST;
+        Connection connection = isLevelOne ? new LevelOneConnection(inbound) : inbound;
         RemotePrincipal caller = RemotePrincipal.of(hello);
         if (caller.equals(RemotePrincipal.CLIENT)) {
             ClientConnection client = new ClientConnection(

@@ -1,5 +1,7 @@
 package dev.pando.runtime.node;
 
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
@@ -16,7 +18,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
- * Routes the requests that only the leader can serve: read index, join, membership change, leadership transfer and
+ * Routes the requests that only the leader can serve: read index, join, configuration change, leadership transfer and
  * status. They come from this member, clients, joining members or forwarding members. A member that is not the leader
  * forwards them at most one hop. Runs on the node's event loop.
  */
@@ -65,13 +67,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
                 components.configChanges.join(join, reply);
             } else {
                 broadcastAddress(join);
-                forward(
-                        join.forwarded(),
-                        join.requestId(),
-                        reply,
-                        id -> new Packet.Join(
-                                id, join.server(), join.isReplica(), join.replaced(), join.highestLevel(), true),
-                        20);
+                forwardJoin(join, reply);
             }
         } else if (request instanceof Packet.Reconfigure reconfigure) {
             if (node.isLeader()) {
@@ -84,6 +80,8 @@ public final class LeaderRequestRouter implements LeaderRequests {
                         id -> new Packet.Reconfigure(id, reconfigure.reconfiguration(), true),
                         20);
             }
+        } else if (request instanceof Packet.Retire retire) {
+            retire(retire, reply);
         } else if (request instanceof Packet.Transfer transfer) {
             transfers.handle(transfer, reply);
         } else if (request instanceof Packet.Status status) {
@@ -95,6 +93,50 @@ public final class LeaderRequestRouter implements LeaderRequests {
         } else {
             throw new IllegalArgumentException("Not a request: " + request);
         }
+    }
+
+    /** Forwards a join request. If the leader is too old to check the joining member's state machines, this one does. */
+    private void forwardJoin(Packet.Join join, Consumer<Packet> reply) {
+        boolean isLeaderOld = isLeaderAtLevelOne();
+        Packet.Refusal mismatch = isLeaderOld && join.machines() != null ? components.catalog.checkJoin(join) : null;
+        if (mismatch != null) {
+            reply.accept(new Packet.Refused(join.requestId(), mismatch));
+            return;
+        }
+        forward(
+                join.forwarded(),
+                join.requestId(),
+                reply,
+                id -> new Packet.Join(
+                        id,
+                        join.server(),
+                        join.isReplica(),
+                        join.replaced(),
+                        join.highestLevel(),
+                        true,
+                        isLeaderOld ? null : join.machines()),
+                20);
+    }
+
+    private void retire(Packet.Retire retire, Consumer<Packet> reply) {
+        Packet.Refusal tooOld = isLeaderAtLevelOne() ? components.catalog.checkRetirement(retire.machine()) : null;
+        if (node.isLeader()) {
+            components.configChanges.retire(retire, reply);
+        } else if (tooOld != null) {
+            reply.accept(new Packet.Refused(retire.requestId(), tooOld));
+        } else {
+            forward(
+                    retire.forwarded(),
+                    retire.requestId(),
+                    reply,
+                    id -> new Packet.Retire(id, retire.machine(), true),
+                    20);
+        }
+    }
+
+    private boolean isLeaderAtLevelOne() {
+        MemberId leader = node.core().leader();
+        return leader != null && components.peers.level(leader) == ProtocolLevel.LOWEST;
     }
 
     /**
@@ -154,6 +196,8 @@ public final class LeaderRequestRouter implements LeaderRequests {
             complete(reconfigured.requestId(), reconfigured);
         } else if (response instanceof Packet.StatusReply status) {
             complete(status.requestId(), status);
+        } else if (response instanceof Packet.Done done) {
+            complete(done.requestId(), done);
         } else if (response instanceof Packet.Refused refused) {
             complete(refused.requestId(), refused);
         }
@@ -258,6 +302,8 @@ public final class LeaderRequestRouter implements LeaderRequests {
             return new Packet.Reconfigured(id, reconfigured.index(), reconfigured.configuration());
         } else if (response instanceof Packet.StatusReply status) {
             return status.withRequestId(id);
+        } else if (response instanceof Packet.Done) {
+            return new Packet.Done(id);
         } else if (response instanceof Packet.Refused refused) {
             return new Packet.Refused(id, refused.refusal());
         }

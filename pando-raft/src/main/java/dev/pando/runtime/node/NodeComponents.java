@@ -1,9 +1,14 @@
 package dev.pando.runtime.node;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.append.AppendRouter;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.append.MemberSession;
+import dev.pando.runtime.catalog.CatalogManager;
+import dev.pando.runtime.catalog.CommandValidator;
+import dev.pando.runtime.catalog.LogUsage;
+import dev.pando.runtime.catalog.MemberRegistrations;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
@@ -27,7 +32,9 @@ import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.SnapshotInstaller;
 import dev.pando.runtime.snapshot.SnapshotRouter;
+import dev.pando.runtime.statemachine.SkipHandler;
 import dev.pando.runtime.statemachine.StateMachineRunner;
+import dev.pando.runtime.statemachine.TimerScheduler;
 import dev.pando.storage.LogStore;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -58,6 +65,12 @@ public final class NodeComponents {
     /** Null if no state machines are registered, and the application uses the log directly. */
     public final @Nullable StateMachineRunner machines;
 
+    public final SkipHandler skips;
+
+    final LogUsage usage;
+    final MemberRegistrations registrations;
+    final CatalogManager catalog;
+    final @Nullable TimerScheduler timers;
     final IncarnationRegistry incarnations = new IncarnationRegistry();
     final AsyncLogWriter writer;
     final Applier applier;
@@ -81,6 +94,10 @@ public final class NodeComponents {
         LogStore store = resources.store();
         CommitPipeline pipeline = new CommitPipeline(node, resources, this);
         registry = new MachineRegistry(config.options().machines());
+        usage = new LogUsage(store.snapshots(), this::machines);
+        registrations = new MemberRegistrations(node, registry);
+        catalog = new CatalogManager(node, registry, registrations, usage);
+        CommandValidator validator = new CommandValidator(node, registry, registrations, usage);
         monitor = new NodeMonitor(node, resources);
         dispatcher = new EntryDispatcher(loops.callbacks, store, loops::readFailed, loops::callbackFailed);
         writer = new AsyncLogWriter(
@@ -103,6 +120,7 @@ public final class NodeComponents {
                 node::step,
                 this::onResponse,
                 member -> {
+                    sendRegistrations(member);
                     if (member.equals(node.core().leader())) {
                         leaderReachable();
                     }
@@ -124,11 +142,12 @@ public final class NodeComponents {
                 loops.callbacks,
                 resources.environment()::random,
                 config.electionTicks(),
+                append -> validator.checkBeforeSending(append.machine(), append.payload()),
                 this::openOwnSession,
                 this::appendOwn,
                 this::awaitResults);
         requests = new LeaderRequestRouter(node, this);
-        configChanges = new ConfigChangeQueue(node, level, incarnations, dialer);
+        configChanges = new ConfigChangeQueue(node, level, incarnations, dialer, catalog);
         unresponsiveMembers = new UnresponsiveMemberRemover(
                 node, configChanges, config.removeUnresponsiveMs(), LEARNERS_JOIN_TIMEOUTS * config.joinTimeoutMs());
         lifecycle = new MembershipLifecycle(node, resources, memberSession, requests, peers, level, dialer);
@@ -137,7 +156,9 @@ public final class NodeComponents {
         machines = config.options().machines().isEmpty()
                 ? null
                 : new StateMachineRunner(node, resources, monitor, repairCoordinator, compactor, this::toClient);
-        appends = new AppendRouter(node, sessions, memberSession, registry, machines);
+        appends = new AppendRouter(node, sessions, memberSession, validator, peers, machines);
+        timers = machines == null ? null : new TimerScheduler(node, machines, validator);
+        skips = new SkipHandler(node, machines, requests, memberSession);
         statusPublisher = new StatusPublisher(node, this, loops.callbacks);
         snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
@@ -153,6 +174,10 @@ public final class NodeComponents {
 
     private Connection connect(MemberId member, String address, ConnectionHandler handler) {
         return dialer.connectAsMember(member, address, handler);
+    }
+
+    private void sendRegistrations(MemberId member) {
+        peers.sendIfSupported(member, new Packet.Registered(registry.refs()), ProtocolLevel.MACHINE_CATALOG);
     }
 
     private int committedLevel() {

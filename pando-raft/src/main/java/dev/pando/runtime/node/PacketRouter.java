@@ -2,6 +2,7 @@ package dev.pando.runtime.node;
 
 import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.message.Message;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -38,6 +39,9 @@ final class PacketRouter {
         MemberId member = caller.member();
         if (member != null) {
             components.peers.inboundOpened(member, caller.process(), caller.level(), connection);
+            if (caller.level() < ProtocolLevel.MACHINE_CATALOG) {
+                components.registrations.update(member, null);
+            }
         } else if (caller.equals(RemotePrincipal.CLIENT)) {
             clients.add(connection);
         }
@@ -105,6 +109,9 @@ final class PacketRouter {
             components.appends.fromMember(connection, sender, append);
         } else if (packet instanceof Packet.OpenSession open) {
             components.appends.openForMember(connection, sender, open);
+        } else if (packet instanceof Packet.Registered registered) {
+            components.registrations.update(sender, registered.machines());
+            components.catalog.tick(); // the member's first command may follow at once
         } else if (!(packet instanceof Packet.Refused)) { // a rejection here is for an abandoned snapshot fetch
             request(connection, packet);
         }
@@ -133,6 +140,8 @@ final class PacketRouter {
             repairRequests.term(connection, query);
         } else if (packet instanceof Packet.SnapshotQuery || packet instanceof Packet.SnapshotRead) {
             components.snapshots.serveRepair(connection, caller.process(), packet);
+        } else if (packet instanceof Packet.Skip skip) {
+            components.skips.fromClient(skip, response -> node.respond(connection, response));
         } else if (packet instanceof Packet.Leave request) {
             leave(connection, request);
         } else {

@@ -150,7 +150,11 @@ public final class RaftNode implements NodeContext {
         components.configChanges.tick();
         components.addressUpdater.tick();
         components.priorityMonitor.tick();
-        components.level.tick();
+        components.level.tick(components.catalog::forNextLevel);
+        components.catalog.tick();
+        if (components.timers != null) {
+            components.timers.tick();
+        }
         components.unresponsiveMembers.tick();
         components.snapshots.tick();
         AsyncLogWriter writer = components.writer;
@@ -240,7 +244,8 @@ public final class RaftNode implements NodeContext {
     }
 
     void send(Message message) {
-        if (!stopped) {
+        if (!stopped
+                && !(message instanceof Message.AppendResponse && components.lifecycle.withholdsAcknowledgements())) {
             observer.sends(core, message);
             components.peers.send(message, isCommitAwaited);
         }

@@ -63,6 +63,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
                 || packet instanceof Packet.TailCredit
                 || packet instanceof Packet.TailCancel
                 || packet instanceof Packet.Query
+                || packet instanceof Packet.Skip
                 || packet instanceof Packet.Leave;
     }
 
@@ -84,6 +85,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
                 || packet instanceof Packet.Append
                 || packet instanceof Packet.OpenSession
                 || packet instanceof Packet.Join
+                || packet instanceof Packet.Registered
                 || packet instanceof Packet.SnapshotQuery
                 || packet instanceof Packet.SnapshotOffer
                 || packet instanceof Packet.SnapshotRead
@@ -105,6 +107,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
     private static boolean isForTheLeader(Packet packet) {
         return packet instanceof Packet.ReadIndex
                 || packet instanceof Packet.Reconfigure
+                || packet instanceof Packet.Retire
                 || packet instanceof Packet.Transfer
                 || packet instanceof Packet.Status;
     }

@@ -172,6 +172,12 @@ public final class PeerConnections {
         return peer != null && peer.send(packet);
     }
 
+    /** Like {@link #send(MemberId, Packet)}, but sends nothing if the connection is below a protocol level. */
+    public boolean sendIfSupported(MemberId to, Packet packet, int level) {
+        PeerConnection peer = outbound.get(to);
+        return peer != null && peer.level() >= level && peer.send(packet);
+    }
+
     /** Sends over whichever connection there is to a member. */
     public boolean sendEitherWay(MemberId to, Packet packet) {
         return isOpen(to) ? send(to, packet) : sendInbound(to, packet);
@@ -196,7 +202,7 @@ public final class PeerConnections {
     }
 
     /** Returns the highest protocol level that both this member and the other support, or 0 if it is not connected. */
-    int level(MemberId member) {
+    public int level(MemberId member) {
         PeerConnection peer = outbound.get(member);
         Inbound reverse = inbound.from(member);
         int level = peer == null ? 0 : peer.level();

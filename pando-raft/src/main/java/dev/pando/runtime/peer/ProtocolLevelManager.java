@@ -3,10 +3,14 @@ package dev.pando.runtime.peer;
 import dev.pando.InvalidDataException;
 import dev.pando.core.Event;
 import dev.pando.core.FollowerStatus;
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the cluster's protocol level: the version of the messages and log entries that members may use. On the leader,
@@ -62,22 +66,24 @@ public final class ProtocolLevelManager {
         }
     }
 
-    public void tick() {
+    /** @param catalog supplies the state machines for the next level, or null while the level must not rise */
+    public void tick(Supplier<@Nullable List<CatalogEntry>> catalog) {
         if (current < highest && node.isLeader()) {
-            raise();
+            raise(catalog);
         }
     }
 
-    private void raise() {
+    private void raise(Supplier<@Nullable List<CatalogEntry>> catalog) {
         Set<MemberId> others = new TreeSet<>();
         int common = highest;
         for (FollowerStatus follower : node.core().followers()) {
             others.add(follower.member());
             common = Math.min(common, peers.level(follower.member()));
         }
-        if (common > current) {
+        List<CatalogEntry> machines = common > current ? catalog.get() : null;
+        if (machines != null) {
             int next = common;
-            node.request(id -> new Event.RaiseLevel(id, next, others), outcome -> {
+            node.request(id -> new Event.RaiseLevel(id, next, others, machines), outcome -> {
                 // If the core rejects the change, the next tick retries it.
             });
         }

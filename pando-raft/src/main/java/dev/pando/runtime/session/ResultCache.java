@@ -141,14 +141,30 @@ public final class ResultCache {
             window.add(sequence, encoded, added++);
         }
         bytes += weight(encoded);
+        enforceLimits(window);
+    }
+
+    private void enforceLimits(Window window) {
         while (window.bytes > MAX_SESSION_BYTES) {
             bytes -= window.evictFirst();
         }
         if (window.count == 0) {
-            sessions.remove(session);
+            sessions.remove(window.session);
         }
         if (bytes > MAX_BYTES) {
             evictOldest();
+        }
+    }
+
+    /** Replaces a command's outcome, if one is cached. */
+    public void replace(long session, long sequence, byte[] encoded) {
+        Window window = sessions.get(session);
+        if (window != null && window.has(sequence)) {
+            long growth = weight(encoded) - weight(window.at(sequence));
+            window.encoded[window.slot(sequence)] = encoded;
+            window.bytes += growth;
+            bytes += growth;
+            enforceLimits(window);
         }
     }
 

@@ -158,7 +158,7 @@ public final class LogCompactor {
         } catch (IOException e) {
             complete(request.done(), MemberLoops.storageFailed(e));
             node.loop().execute(() -> node.storageFailed(e));
-        } catch (RuntimeException e) {
+        } catch (Exception | Error e) {
             complete(request.done(), e); // thrown by application code
         }
     }
@@ -224,7 +224,7 @@ public final class LogCompactor {
     }
 
     /** Completes the future on the callback loop, off the node's event loop. A null failure means success. */
-    private void complete(CompletableFuture<Void> done, @Nullable RuntimeException failure) {
+    private void complete(CompletableFuture<Void> done, @Nullable Throwable failure) {
         resources.loops().callbacks.execute(() -> {
             if (failure == null) {
                 done.complete(null);

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Runs callbacks once the state machines have applied a given index. Runs on the state machine loop. */
 final class AppliedIndexWaiters {
@@ -16,7 +15,7 @@ final class AppliedIndexWaiters {
     /** Waiters, keyed by the index that must be applied before they run. */
     private final TreeMap<Long, List<Waiter>> waiting = new TreeMap<>();
 
-    private long highestApplied;
+    private volatile long highestApplied;
 
     private record Waiter(Runnable onApplied, Consumer<RaftException> onFailure) {}
 
@@ -24,19 +23,19 @@ final class AppliedIndexWaiters {
         this.machines = machines;
     }
 
-    /** The highest index applied since the member started. Rebuilt state machines are behind it while they replay. */
+    /** The last index that was applied, or passed over for a halted state machine. Called by any thread. */
     long highestApplied() {
         return highestApplied;
     }
 
-    void raiseHighestApplied(long index) {
-        highestApplied = Math.max(highestApplied, index);
+    void setHighestApplied(long index) {
+        highestApplied = index;
     }
 
     /** Runs {@code onApplied} as soon as the index is applied, which may be at once. */
     void await(long index, Runnable onApplied, Consumer<RaftException> onFailure) {
         AppliedState state = machines.state();
-        if (state != null && state.index() >= index) {
+        if (state != null && state.index() >= index && machines.isCaughtUp()) {
             onApplied.run();
         } else {
             waiting.computeIfAbsent(index, i -> new ArrayList<>()).add(new Waiter(onApplied, onFailure));
@@ -47,9 +46,8 @@ final class AppliedIndexWaiters {
         drain(waiting.headMap(index, true)).forEach(waiter -> waiter.onApplied().run());
     }
 
-    /** Fails the waiters for this index and later ones, which will not be applied. */
-    void failFrom(long index, Supplier<RaftException> failure) {
-        drain(waiting.tailMap(index)).forEach(waiter -> waiter.onFailure().accept(failure.get()));
+    void failAll(RaftException failure) {
+        drain(waiting).forEach(waiter -> waiter.onFailure().accept(failure));
     }
 
     private static List<Waiter> drain(Map<Long, List<Waiter>> range) {

@@ -1,7 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.MachineHaltedException;
-import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.session.Session;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -21,7 +19,6 @@ final class ClientResultSender {
     private static final byte[] UNAVAILABLE = {};
 
     private final HostedMachines machines;
-    private final HaltController halts;
     private final AppliedIndexWaiters waiters;
     private final BiConsumer<Long, Packet> send;
 
@@ -42,34 +39,18 @@ final class ClientResultSender {
     }
 
     /** @param send sends a packet to the client that owns the session */
-    ClientResultSender(
-            HostedMachines machines, HaltController halts, AppliedIndexWaiters waiters, BiConsumer<Long, Packet> send) {
+    ClientResultSender(HostedMachines machines, AppliedIndexWaiters waiters, BiConsumer<Long, Packet> send) {
         this.machines = machines;
-        this.halts = halts;
         this.waiters = waiters;
         this.send = send;
     }
 
     void watch(long session) {
         watched.computeIfAbsent(session, s -> new Batch());
-        MachineHaltedException halted = halts.reason();
-        if (halted != null) {
-            reject(session, halted);
-        }
     }
 
     void unwatch(long session) {
         watched.remove(session);
-    }
-
-    /** Sends the queued results, and then reports the halt to every client. */
-    void halted(MachineHaltedException halted) {
-        flush();
-        watched.keySet().forEach(session -> reject(session, halted));
-    }
-
-    private void reject(long session, MachineHaltedException halted) {
-        send.accept(session, new Packet.AppendRefused(session, 0, Rejections.of(halted), 0));
     }
 
     /** Queues a result. It is sent by the next {@link #flush} at the latest. */

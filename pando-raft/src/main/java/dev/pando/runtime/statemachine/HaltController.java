@@ -1,119 +1,93 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.MachineHaltedException;
-import dev.pando.MachinesStatus;
-import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.NodeMonitor;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether the state machines are halted: they stop before a command that threw an unexpected exception. The halt
- * ends once an operator skips that command or a snapshot covers it. Runs on the state machine loop, except where a
- * method says otherwise.
+ * Tracks which state machines are halted, and reports each halt. A halt ends when an operator skips its entry, a
+ * snapshot covers its entry, or its state machine is retired. The state machine loop changes the halts; any thread may
+ * read them.
  */
 public final class HaltController {
     private final NodeContext node;
     private final NodeMonitor monitor;
 
-    private @Nullable MachineHaltedException reason;
-
-    /** Whether the state machines have reached the halting entry, and later entries are scanned for a skip request. */
-    private boolean isScanningForSkip;
-
-    private volatile MachinesStatus status = new MachinesStatus(0, 0, "");
+    /** At most one halt per state machine, sorted by index. Replaced on each change. */
+    private volatile List<Halt> halts = List.of();
 
     HaltController(NodeContext node, NodeMonitor monitor) {
         this.node = node;
         this.monitor = monitor;
     }
 
-    /** Why the state machines are halted; null while they are running. */
-    @Nullable MachineHaltedException reason() {
-        return reason;
+    List<Halt> all() {
+        return halts;
     }
 
-    /** The index of the halting entry; {@link Long#MAX_VALUE} while the state machines are running. */
-    long index() {
-        return reason == null ? Long.MAX_VALUE : reason.index();
+    boolean isEmpty() {
+        return halts.isEmpty();
     }
 
-    /** Records and reports that the command at an index failed. */
-    MachineHaltedException halt(long index, @Nullable HostedMachine<?, ?> machine, Throwable cause) {
-        String subject = machine == null
-                ? "The state machines"
-                : "State machine " + machine.type().name();
-        MachineHaltedException halted = new MachineHaltedException(
-                subject + " failed to apply entry " + index + ". This member's state machines are halted before it: "
-                        + cause,
-                index,
-                cause);
-        node.loop().execute(() -> monitor.failed(String.valueOf(halted.getMessage()), cause));
-        reason = halted;
-        return halted;
-    }
-
-    /** Copies the exception, so that each caller can add its own stack trace. */
-    static MachineHaltedException copyOf(MachineHaltedException halted) {
-        return new MachineHaltedException(
-                String.valueOf(halted.getMessage()), halted.index(), Objects.requireNonNull(halted.getCause()));
-    }
-
-    /** Called after the state machines are rebuilt. A halt stays in effect unless the snapshot covers its entry. */
-    void loaded(long snapshotIndex) {
-        isScanningForSkip = false;
-        if (snapshotIndex >= index()) {
-            reason = null;
-        }
-    }
-
-    void startScanningForSkip() {
-        isScanningForSkip = true;
-    }
-
-    boolean isScanningForSkip() {
-        return isScanningForSkip;
-    }
-
-    /** Ends the halt and returns true if the entries contain an operator's request to skip the halting entry. */
-    boolean scanForSkip(List<LogEntry> entries, SkipRegistry skips) {
-        long index = index();
-        for (LogEntry entry : entries) {
-            if (SkipRegistry.isSkipRequest(entry, index)) {
-                node.log().warn("Skipping entry {}, as requested by entry {}.", index, entry.index());
-                skips.skip(index);
-                reason = null;
-                isScanningForSkip = false;
-                return true;
+    /** Returns a state machine's halt, or null if it is running. */
+    @Nullable
+    Halt of(int machine) {
+        List<Halt> current = halts;
+        for (int i = 0; i < current.size(); i++) {
+            if (current.get(i).machine() == machine) {
+                return current.get(i);
             }
         }
-        return false;
+        return null;
     }
 
-    /** Makes the progress and any halt visible to other threads. */
-    void publishStatus(long appliedIndex) {
-        status = reason == null
-                ? new MachinesStatus(appliedIndex, 0, "")
-                : new MachinesStatus(appliedIndex, reason.index(), String.valueOf(reason.getMessage()));
+    /** Records and reports a halt. It replaces an earlier halt of the same state machine. */
+    void add(Halt halt) {
+        halts = Stream.concat(halts.stream().filter(other -> other.machine() != halt.machine()), Stream.of(halt))
+                .sorted(Comparator.comparingLong(Halt::index))
+                .toList();
+        node.loop().execute(() -> {
+            // A member that no longer registers a retired state machine passes its commands in every replay.
+            if (node.configuration()
+                    .machine(halt.name())
+                    .filter(CatalogEntry::isRetired)
+                    .isEmpty()) {
+                monitor.failed(halt.message(), halt.cause());
+            }
+        });
     }
 
-    /** Called by any thread. */
-    MachinesStatus status() {
-        return status;
-    }
-
-    /**
-     * Validates a request to skip a command. Called by any thread.
-     *
-     * @throws IllegalArgumentException if the state machines are not halted at that index
-     */
-    public void checkIsHaltedAt(long index) {
-        MachinesStatus now = status;
-        if (index < 1 || now.haltedIndex() != index) {
-            throw new IllegalArgumentException("Cannot skip entry " + index + ": this member's state machines "
-                    + (now.haltedIndex() == 0 ? "are not halted." : "are halted at " + now.haltedIndex() + "."));
+    /** Ends the halts that match, and returns them. */
+    List<Halt> end(Predicate<Halt> which) {
+        List<Halt> ended = halts.stream().filter(which).toList();
+        if (!ended.isEmpty()) {
+            halts = halts.stream().filter(which.negate()).toList();
         }
+        return ended;
+    }
+
+    /** Returns why the entry at an index cannot be skipped through this member, or null if it can. */
+    public @Nullable String whyNotSkippable(long index) {
+        List<Halt> current = halts;
+        List<Halt> there =
+                current.stream().filter(halt -> halt.index() == index).toList();
+        if (there.stream().anyMatch(halt -> halt.reason() != Halt.Reason.SNAPSHOT)) {
+            return null;
+        }
+        if (!there.isEmpty()) {
+            return "a snapshot covers it. " + there.get(0).message();
+        }
+        return current.isEmpty()
+                ? "this member's state machines are not halted."
+                : current.stream()
+                        .map(halt -> Long.toString(halt.index()))
+                        .distinct()
+                        .collect(Collectors.joining(", ", "this member's state machines are halted at ", "."));
     }
 }

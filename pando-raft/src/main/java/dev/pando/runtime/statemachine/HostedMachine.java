@@ -6,6 +6,8 @@ import dev.pando.MachineType;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.CommandOutcome;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -15,15 +17,27 @@ import org.jspecify.annotations.Nullable;
 /** Wraps an application's state machine with its codecs and command context. Runs on the state machine loop. */
 final class HostedMachine<C, R> {
     private final MachineType<C, R> type;
+    private final int id;
     private final StateMachine<C, R> machine;
     private final Context context = new Context();
 
     /** The outcome of the last command. It is reused when consecutive commands return the same object. */
     private @Nullable CommandOutcome<R> last;
 
+    /** The state machine's next deadline, as of its last change. Read by any thread. */
+    private volatile long deadlineMs = StateMachine.NO_DEADLINE;
+
+    /** Whether the state may differ from that of a new instance. Only then is it written to snapshots. */
+    private boolean hasState;
+
     HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine) {
         this.type = type;
+        this.id = type.id();
         this.machine = machine;
+    }
+
+    int id() {
+        return id;
     }
 
     MachineType<C, R> type() {
@@ -42,11 +56,54 @@ final class HostedMachine<C, R> {
      */
     CommandOutcome<R> apply(long index, LogEntry first, ByteBuffer payload) {
         C command = type.commands().decode(payload);
+        context.moveTo(index, first);
+        handleDeadline();
+        CommandOutcome<R> outcome;
         try {
-            return outcome(machine.apply(context.of(index, first), command));
+            outcome = outcome(machine.apply(context, command));
         } catch (CommandRejectedException e) {
-            return new CommandOutcome<>(null, String.valueOf(e.getMessage()));
+            outcome =
+                    new CommandOutcome<>(null, Objects.requireNonNullElse(e.getMessage(), "The command was rejected."));
         }
+        updateDeadline();
+        return outcome;
+    }
+
+    /** Applies a timer entry. Any exception comes from the state machine. */
+    void applyTimer(LogEntry entry) {
+        context.moveTo(entry.index(), entry);
+        handleDeadline();
+        updateDeadline();
+    }
+
+    private void handleDeadline() {
+        hasState = true;
+        if (deadlineMs <= context.timeMs) {
+            machine.onDeadline(context);
+        }
+    }
+
+    /** Asks the state machine for its next deadline. Any exception comes from the state machine. */
+    void updateDeadline() {
+        long next = machine.nextDeadlineMs();
+        if (next != deadlineMs) {
+            deadlineMs = next;
+        }
+    }
+
+    void restore(InputStream in) throws IOException {
+        hasState = true;
+        machine.restore(in);
+        updateDeadline();
+    }
+
+    /** Called by any thread. */
+    long deadlineMs() {
+        return deadlineMs;
+    }
+
+    boolean hasState() {
+        return hasState;
     }
 
     private CommandOutcome<R> outcome(R result) {
@@ -84,12 +141,11 @@ final class HostedMachine<C, R> {
         private long timeMs;
         private @Nullable RandomGenerator random;
 
-        Context of(long next, LogEntry first) {
+        void moveTo(long next, LogEntry first) {
             index = next;
             term = first.term();
             timeMs = first.timeMs();
             random = null;
-            return this;
         }
 
         @Override

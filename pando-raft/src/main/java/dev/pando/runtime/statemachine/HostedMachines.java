@@ -5,9 +5,13 @@ import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.Configuration;
 import dev.pando.internal.LongMap;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.OperatorEntries;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
@@ -16,106 +20,200 @@ import dev.pando.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Collection;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's state machines, with the state that a snapshot holds beside them: the last applied index, the client
- * sessions and the cached command results. Runs on the state machine loop, except where a method says otherwise.
+ * A member's state machine instances, with the state that a snapshot holds beside them: the last applied index, the
+ * client sessions and the cached command results. Runs on the state machine loop, except where a method says otherwise.
+ *
+ * <p>A state machine that failed is discarded and rebuilt alone: it is restored from the current snapshot and then
+ * replays its own entries. The others keep their instances, so they never see an entry twice.
  */
 final class HostedMachines {
     private final NodeResources resources;
+    private final HaltController halts;
+    private final SkipRegistry skips = new SkipRegistry();
 
-    /** The state machines, sorted by the id that their commands carry. */
-    private final Map<Integer, HostedMachine<?, ?>> sorted = new TreeMap<>();
-
-    /** The same state machines, in a map for fast lookup on each command. */
+    /** The instances by id. A state machine has none if it is retired, discarded or not registered. */
     private final LongMap<HostedMachine<?, ?>> byId = new LongMap<>();
 
-    private SkipRegistry skips = new SkipRegistry();
+    /** The same instances, sorted by id. Read by any thread. */
+    private volatile List<HostedMachine<?, ?>> sorted = List.of();
+
+    /** The ids of the state machines that wait to be rebuilt. */
+    private final Set<Integer> discarded = new TreeSet<>();
+
+    /** For each state machine that is behind {@link #state} and catching up, the next index that it needs. */
+    private final Map<Integer, Long> replayFrom = new TreeMap<>();
+
+    /** The ids that occurred in a snapshot or an entry. Only grows. Read by any thread. */
+    private final Set<Integer> used = ConcurrentHashMap.newKeySet();
+
     private ResultCache results = new ResultCache();
     private @Nullable AppliedState state;
+
+    /** The configuration at the last applied entry. Read by any thread. */
+    private volatile Configuration configuration = Configuration.EMPTY;
+
     private volatile boolean isLoaded;
     private volatile @Nullable RaftException stopReason;
 
-    HostedMachines(NodeResources resources) {
+    HostedMachines(NodeResources resources, HaltController halts) {
         this.resources = resources;
+        this.halts = halts;
     }
 
-    /** Replaces the state machines with new ones, and restores them from the current snapshot if there is one. */
-    AppliedState load() throws IOException {
+    /**
+     * Brings the instances up to the current snapshot: all of them if it is ahead of the applied index, and otherwise
+     * those that were discarded or need compacted entries.
+     *
+     * @return whether all were replaced
+     */
+    boolean recover() throws IOException {
+        SnapshotStore.Snapshot snapshot = resources.store().snapshots().current();
+        long covered = snapshot == null ? 0 : snapshot.point().index();
+        long baseIndex = resources.store().baseIndex();
+        replayFrom.keySet().stream()
+                .filter(id -> nextIndexOf(id) <= baseIndex)
+                .toList()
+                .forEach(this::discard);
+        if (state != null && covered <= state.index() && discarded.isEmpty()) {
+            return false;
+        }
+        try (SnapshotStore.Reader reader = resources.store().snapshots().open()) {
+            SnapshotPoint point =
+                    reader == null ? SnapshotPoint.NONE : reader.snapshot().point();
+            boolean isAhead = state == null || point.index() > state.index();
+            if (isAhead) {
+                loadAll(reader, point);
+            } else {
+                rebuildDiscarded(reader, point);
+            }
+            return isAhead;
+        }
+    }
+
+    private void loadAll(SnapshotStore.@Nullable Reader reader, SnapshotPoint point) throws IOException {
         state = null; // reads wait until loading completes
         isLoaded = false;
-        SortedSet<Long> skipped = skips.skipped();
-        skips = new SkipRegistry();
-        sorted.clear();
+        halts.end(halt -> true);
+        discarded.clear();
+        replayFrom.clear();
         byId.clear();
-        add(SkipRegistry.TYPE, skips);
-        resources.config().options().machines().forEach(this::create);
+        sorted = List.of();
+        configuration = point.configuration().configuration();
+        create(id -> true);
         AppliedState loaded = AppliedState.beginning();
-        ResultCache loadedResults = new ResultCache();
-        try (SnapshotStore.Reader reader = resources.store().snapshots().open()) {
-            if (reader != null) {
-                SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
-                loaded = AppliedState.of(reader.snapshot().point(), in.sessions());
-                if (!in.hasStateMachines()) {
-                    throw new InvalidDataException("The snapshot up to index "
-                            + reader.snapshot().point().index()
-                            + " holds events from an application-compacted log, so this cluster does not use state"
-                            + " machines. Resume the member without state machines.");
-                }
-                loadedResults = in.results();
-                restore(in);
-            }
+        results = new ResultCache();
+        if (reader != null) {
+            SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
+            loaded = AppliedState.of(point, in.sessions());
+            results = readResults(in, point);
+            restore(in, point, id -> true);
         }
-        skipped.forEach(skips::skip);
-        results = loadedResults;
         state = loaded;
         isLoaded = true;
-        return loaded;
     }
 
-    private <C, R> void create(RegisteredMachine<C, R> spec) {
-        add(
-                spec.type(),
-                Objects.requireNonNull(spec.factory().get(), "The factory of " + spec.type() + " returned null."));
+    private void rebuildDiscarded(SnapshotStore.@Nullable Reader reader, SnapshotPoint point) throws IOException {
+        create(discarded::contains);
+        halts.end(halt -> discarded.contains(halt.machine()) && halt.index() <= point.index());
+        if (reader != null) {
+            SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
+            in.sessions();
+            readResults(in, point);
+            restore(in, point, id -> discarded.contains(id) || id == OperatorEntries.MACHINE);
+        }
+        discarded.forEach(id -> replay(id, point.index() + 1));
+        discarded.clear();
     }
 
-    private <C, R> void add(MachineType<C, R> type, StateMachine<C, R> machine) {
-        HostedMachine<C, R> hosted = new HostedMachine<>(type, machine);
-        sorted.put(type.id(), hosted);
-        byId.put(type.id(), hosted);
+    private static ResultCache readResults(SnapshotCodec.Input in, SnapshotPoint point) throws IOException {
+        if (!in.hasStateMachines()) {
+            throw new InvalidDataException("The snapshot up to index " + point.index()
+                    + " holds events from an application-compacted log, so this cluster does not use state"
+                    + " machines. Resume the member without state machines.");
+        }
+        return in.results();
     }
 
-    /** Restores the state machines that the snapshot contains. The others stay unchanged. */
-    private void restore(SnapshotCodec.Input in) throws IOException {
-        Map<String, HostedMachine<?, ?>> byName = new HashMap<>();
-        all().forEach(machine -> byName.put(machine.type().name(), machine));
-        for (String name = in.machine(); name != null; name = in.machine()) {
-            HostedMachine<?, ?> machine = byName.get(name);
-            if (machine == null) {
-                throw new InvalidDataException("The snapshot contains state machine '" + name
-                        + "', which is not registered on this member. Registered state machines: "
-                        + names() + ".");
+    private void create(IntPredicate which) {
+        for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
+            if (which.test(spec.type().id()) && !isExcluded(spec.type())) {
+                byId.put(spec.type().id(), instantiate(spec));
             }
+        }
+        publishInstances();
+    }
+
+    private static <C, R> HostedMachine<C, R> instantiate(RegisteredMachine<C, R> spec) {
+        StateMachine<C, R> machine = spec.factory().get();
+        Objects.requireNonNull(machine, "The factory of " + spec.type() + " returned null instead of a state machine.");
+        HostedMachine<C, R> hosted = new HostedMachine<>(spec.type(), machine);
+        hosted.updateDeadline();
+        return hosted;
+    }
+
+    /** Returns whether the catalog has retired a registered type, or has another state machine under its id. */
+    private boolean isExcluded(MachineType<?, ?> type) {
+        CatalogEntry entry = catalogEntry(type.id());
+        return entry != null
+                && (entry.isRetired()
+                        || !entry.name().equals(type.name())
+                        || !MachineRegistry.areCompatible(entry.kind(), type.kind()));
+    }
+
+    private void publishInstances() {
+        sorted = byId.values().stream()
+                .sorted(Comparator.comparingInt(HostedMachine::id))
+                .toList();
+    }
+
+    /** Restores the selected state machines that the snapshot contains. The others stay unchanged. */
+    private void restore(SnapshotCodec.Input in, SnapshotPoint point, IntPredicate which) throws IOException {
+        for (String name = in.machine(); name != null; name = in.machine()) {
+            int id = MachineRegistry.idOf(name);
             InputStream content = in.content();
-            try {
-                machine.machine().restore(content);
-            } catch (IOException | RuntimeException e) {
-                rethrowStorageFailure(e);
-                throw new InvalidDataException("State machine '" + name + "' failed to restore its snapshot: " + e, e);
+            used.add(id);
+            if (id == OperatorEntries.MACHINE) {
+                skips.restore(content);
+            } else if (which.test(id)) {
+                restore(id, name, content, point.index());
             }
             content.transferTo(OutputStream.nullOutputStream()); // restore() may not have read to the end
         }
     }
 
+    private void restore(int id, String name, InputStream content, long index) throws IOException {
+        HostedMachine<?, ?> machine = byId.get(id);
+        if (machine == null || !machine.type().name().equals(name)) {
+            String message = "The snapshot up to index " + index + " contains " + describeMissing(id, name);
+            halts.add(new Halt(id, name, index, Halt.Reason.SNAPSHOT, message, null));
+            return;
+        }
+        try {
+            machine.restore(content);
+        } catch (Exception | Error e) {
+            HostedMachine.rethrowFatal(e);
+            rethrowStorageFailure(e);
+            content.transferTo(OutputStream.nullOutputStream()); // reports corruption that the exception may hide
+            String message = "State machine " + name + " failed to restore the snapshot up to index " + index
+                    + ", and is halted on this member: " + e;
+            halts.add(new Halt(id, name, index, Halt.Reason.SNAPSHOT, message, e));
+        }
+    }
+
     /** Rethrows a storage failure that the state machine may have wrapped, so that it can be repaired. */
-    private static void rethrowStorageFailure(Exception failure) throws StorageException {
+    private static void rethrowStorageFailure(Throwable failure) throws StorageException {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof StorageException stored) {
                 throw stored;
@@ -123,16 +221,105 @@ final class HostedMachines {
         }
     }
 
-    @Nullable HostedMachine<?, ?> get(int id) {
+    /** Completes a sentence about a state machine that this member cannot run. */
+    String describeMissing(int id, String name) {
+        CatalogEntry entry = catalogEntry(id);
+        String subject = name.isEmpty() ? "the state machine with id " + id : "state machine '" + name + "'";
+        return subject + (entry == null || entry.kind().isEmpty() ? "" : " of kind '" + entry.kind() + "'")
+                + ", which is not registered on this member. Registered state machines: "
+                + MachineRegistry.names(
+                        resources.config().options().machines().stream().map(RegisteredMachine::type))
+                + ". Register the same state machines on all members, then resume this member.";
+    }
+
+    /** Adopts an applied configuration: drops the instances that it excludes, and creates those that it readmits. */
+    void configure(Configuration next) {
+        configuration = next;
+        byId.removeIf(machine -> isExcluded(machine.type()));
+        halts.end(halt -> isRetired(halt.machine()));
+        create(id -> byId.get(id) == null && !used.contains(id));
+    }
+
+    /** Drops a state machine's instance, whose state may be partly changed. {@link #recover} rebuilds it. */
+    void discard(int id) {
+        byId.remove(id);
+        replayFrom.remove(id);
+        discarded.add(id);
+        publishInstances();
+    }
+
+    boolean isDiscarded(int id) {
+        return discarded.contains(id);
+    }
+
+    /** Makes a state machine catch up from an index, or records how far it has come. Ends at its halt, if it has one. */
+    void replay(int id, long fromIndex) {
+        Halt halt = halts.of(id);
+        if (state != null && fromIndex <= state.index() && (halt == null || fromIndex < halt.index())) {
+            replayFrom.put(id, fromIndex);
+        } else {
+            replayFrom.remove(id);
+        }
+    }
+
+    /** Returns the ids of the state machines that are catching up. */
+    List<Integer> replaying() {
+        return List.copyOf(replayFrom.keySet());
+    }
+
+    /** Returns the next index that a state machine needs; {@link Long#MAX_VALUE} unless it is catching up. */
+    long nextIndexOf(int id) {
+        return replayFrom.getOrDefault(id, Long.MAX_VALUE);
+    }
+
+    /** Returns the lowest index that any state machine needs next. */
+    long nextIndex(AppliedState applied) {
+        return replayFrom.values().stream().reduce(applied.index() + 1, Math::min);
+    }
+
+    /** Returns whether every state machine is at the applied index or at its halt. */
+    boolean isCaughtUp() {
+        return state != null && discarded.isEmpty() && replayFrom.isEmpty();
+    }
+
+    /** Returns the instance with this id, or null if there is none. */
+    @Nullable
+    HostedMachine<?, ?> get(int id) {
         return byId.get(id);
     }
 
-    Collection<HostedMachine<?, ?>> all() {
-        return sorted.values();
+    /** Called by any thread. */
+    List<HostedMachine<?, ?>> all() {
+        return sorted;
     }
 
-    String names() {
-        return MachineRegistry.names(all().stream().map(HostedMachine::type));
+    /** Returns a state machine's name, or an empty string if neither the catalog nor this member has it. */
+    String nameOf(int id) {
+        CatalogEntry entry = catalogEntry(id);
+        HostedMachine<?, ?> machine = byId.get(id);
+        return entry != null ? entry.name() : machine != null ? machine.type().name() : "";
+    }
+
+    boolean isRetired(int id) {
+        CatalogEntry entry = catalogEntry(id);
+        return entry != null && entry.isRetired();
+    }
+
+    private @Nullable CatalogEntry catalogEntry(int id) {
+        return configuration.machines().stream()
+                .filter(entry -> MachineRegistry.idOf(entry.name()) == id)
+                .findAny()
+                .orElse(null);
+    }
+
+    /** Called by any thread. */
+    Configuration configuration() {
+        return configuration;
+    }
+
+    /** Called by any thread. */
+    Set<Integer> used() {
+        return used;
     }
 
     SkipRegistry skips() {
@@ -144,16 +331,17 @@ final class HostedMachines {
     }
 
     /** The state at the last applied entry; null while loading, and after {@link #invalidate}. */
-    @Nullable AppliedState state() {
+    @Nullable
+    AppliedState state() {
         return state;
     }
 
-    /** Discards the state after a command was partly applied, so that no snapshot or read sees its effects. */
+    /** Discards the state after a failure that stops the member, so that no snapshot or read sees partial effects. */
     void invalidate() {
         state = null;
     }
 
-    /** Whether the last {@link #load} has completed. Called by any thread. */
+    /** Whether the state machines have been loaded from the snapshot. Called by any thread. */
     boolean isLoaded() {
         return isLoaded;
     }
@@ -164,7 +352,8 @@ final class HostedMachines {
     }
 
     /** Why the member stopped; null while it runs. Called by any thread. */
-    @Nullable RaftException stopReason() {
+    @Nullable
+    RaftException stopReason() {
         return stopReason;
     }
 

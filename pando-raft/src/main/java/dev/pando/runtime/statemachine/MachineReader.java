@@ -1,7 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.ClosedException;
-import dev.pando.MachineHaltedException;
+import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.NodeResources;
@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queries a state machine once it has applied a given index. Called by any thread; the queries run on the state machine
@@ -55,7 +56,7 @@ public final class MachineReader {
                 pending.remove(id);
             }
         });
-        whenApplied(index, () -> query(machine, query, result), failure -> fail(result, failure));
+        whenApplied(machine, index, () -> query(machine, query, result), failure -> fail(result, failure));
     }
 
     /**
@@ -72,22 +73,43 @@ public final class MachineReader {
                 HostedMachine.rethrowFatal(e);
             }
         };
-        whenApplied(index, onApplied, result::completeExceptionally);
+        whenApplied(machine, index, onApplied, result::completeExceptionally);
     }
 
-    private void whenApplied(long index, Runnable onApplied, Consumer<RaftException> onFailure) {
+    private void whenApplied(int machine, long index, Runnable onApplied, Consumer<RaftException> onFailure) {
+        Runnable ifServable = () -> {
+            RaftException obstacle = obstacle(machine, index);
+            if (obstacle == null) {
+                onApplied.run();
+            } else {
+                onFailure.accept(obstacle);
+            }
+        };
         loop.execute(() -> {
             RaftException stopReason = machines.stopReason();
-            MachineHaltedException halted = halts.reason();
-            long readIndex = Math.max(index, waiters.highestApplied()); // keeps reads monotonic during a replay
             if (stopReason != null) {
                 onFailure.accept(stopReason);
-            } else if (halted != null && readIndex >= halted.index()) {
-                onFailure.accept(HaltController.copyOf(halted));
             } else {
-                waiters.await(readIndex, onApplied, onFailure);
+                waiters.await(index, ifServable, onFailure);
             }
         });
+    }
+
+    /** Returns why a state machine cannot serve a read that must see this index, or null if it can. */
+    private @Nullable RaftException obstacle(int machine, long index) {
+        Halt halt = halts.of(machine);
+        boolean hasInstance = machines.get(machine) != null;
+        if (halt != null && !(hasInstance && halt.allowsReadAt(index))) {
+            return halt.exception();
+        }
+        if (hasInstance) {
+            return null;
+        }
+        String name = machines.nameOf(machine);
+        return new NotDoneException(
+                machines.isRetired(machine)
+                        ? "State machine '" + name + "' is retired, and its state is gone."
+                        : "The query is for " + machines.describeMissing(machine, name));
     }
 
     private void fail(CompletableFuture<?> result, Throwable failure) {

@@ -11,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
 /**
  * Completes the futures of commands submitted through this member as the state machines apply them, in log order. Runs
@@ -19,7 +18,6 @@ import java.util.function.Supplier;
  */
 final class ResultWaiters {
     private final HostedMachines machines;
-    private final HaltController halts;
     private final Executor callbacks;
     private final ArrayDeque<CommittedCommands> pending = new ArrayDeque<>();
 
@@ -27,25 +25,18 @@ final class ResultWaiters {
     private List<Runnable> completions = new ArrayList<>();
 
     /** @param callbacks the executor on which callers' futures are completed */
-    ResultWaiters(HostedMachines machines, HaltController halts, Executor callbacks) {
+    ResultWaiters(HostedMachines machines, Executor callbacks) {
         this.machines = machines;
-        this.halts = halts;
         this.callbacks = callbacks;
     }
 
     /** Adds commands that follow all previously added ones in the log. */
     void add(List<CommittedCommands> committed) {
-        MachineHaltedException halted = halts.reason();
-        for (CommittedCommands commands : committed) {
-            if (halted != null && commands.machine() != SkipRegistry.TYPE.id()) {
-                failFrom(commands, halted.index(), () -> HaltController.copyOf(halted));
-            }
-            if (!commands.isSettled()) {
-                pending.add(commands);
-            }
-        }
+        pending.addAll(committed);
         AppliedState state = machines.state();
-        completeUpTo(state == null ? 0 : state.index());
+        if (state != null && machines.isCaughtUp()) {
+            completeUpTo(state.index());
+        }
         RaftException stopReason = machines.stopReason();
         if (stopReason != null) {
             close(stopReason);
@@ -57,9 +48,22 @@ final class ResultWaiters {
         CommittedCommands next = pending.peek();
         if (next != null) {
             next.applied(session, sequence, outcome);
-            if (next.isSettled()) {
-                pending.remove().drainCompletions(completions);
-            }
+            removeIfSettled(next);
+        }
+    }
+
+    /** Records that a command was passed over because its state machine is halted. */
+    void halted(long session, long sequence, MachineHaltedException halt) {
+        CommittedCommands next = pending.peek();
+        if (next != null) {
+            next.halted(session, sequence, halt);
+            removeIfSettled(next);
+        }
+    }
+
+    private void removeIfSettled(CommittedCommands first) {
+        if (first.isSettled()) {
+            pending.remove().drainCompletions(completions);
         }
     }
 
@@ -75,28 +79,19 @@ final class ResultWaiters {
         dispatch();
     }
 
-    /** Completes the commands that were applied, and fails each of the others with its own exception instance. */
-    void failPending(Supplier<RaftException> failure) {
+    /** Completes the commands that were applied, and fails the others because the member has stopped. */
+    void close(RaftException reason) {
         for (CommittedCommands commands : pending) {
             commands.drainCompletions(completions);
-            failFrom(commands, 0, failure);
+            for (PendingAppend<?> command : commands.unsettled()) {
+                completions.add(() -> command.fail(new OutcomeUnknownException(
+                        "The command is committed and takes effect exactly once, but this member stopped before"
+                                + " applying it. " + reason.getMessage(),
+                        reason)));
+            }
         }
         pending.clear();
         dispatch();
-    }
-
-    /** Fails the commands that were not applied, because the member has stopped. */
-    void close(RaftException reason) {
-        failPending(() -> new OutcomeUnknownException(
-                "The command is committed and takes effect exactly once, but this member stopped before applying it.",
-                reason));
-    }
-
-    /** Fails the given commands at or after an index. The failures are dispatched with the next batch. */
-    private void failFrom(CommittedCommands commands, long fromIndex, Supplier<RaftException> failure) {
-        for (PendingAppend<?> command : commands.abandonFrom(fromIndex)) {
-            completions.add(() -> command.fail(failure.get()));
-        }
     }
 
     private void dispatch() {

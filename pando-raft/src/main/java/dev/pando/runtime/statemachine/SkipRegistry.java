@@ -3,7 +3,6 @@ package dev.pando.runtime.statemachine;
 import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
-import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.context.MachineRegistry;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,29 +12,17 @@ import java.io.OutputStream;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * A built-in state machine that records which commands an operator has skipped. It runs on every member that has state
- * machines. Its command is the index of the command to skip. That skip request comes later in the log than the failed
- * command, so {@link HaltController} scans ahead for it while the state machines are halted. Runs on the state machine
- * loop.
+ * A built-in state machine that holds the indexes of the entries that an operator has skipped, so that they are part of
+ * snapshots. {@link EntryApplier} decides whether a skip request adds one. Runs on the state machine loop.
  */
-public final class SkipRegistry implements StateMachine<Long, String> {
-    public static final MachineType<Long, String> TYPE = MachineRegistry.SKIP_COMMANDS;
+final class SkipRegistry implements StateMachine<Long, String> {
+    static final MachineType<Long, String> TYPE = MachineRegistry.SKIP_COMMANDS;
 
-    /** The indexes of all skipped commands. They are few and never removed. */
-    private final TreeSet<Long> skipped = new TreeSet<>();
-
-    /** Returns whether an entry is a request to skip the command at {@code index}. */
-    static boolean isSkipRequest(LogEntry entry, long index) {
-        return entry.machine() == TYPE.id()
-                && entry.payloadLength() == Long.BYTES
-                && TYPE.commands().decode(entry.payload()) == index;
-    }
-
-    SortedSet<Long> skipped() {
-        return new TreeSet<>(skipped);
-    }
+    /** The indexes of all skipped commands. They are few and never removed. Read by any thread. */
+    private final SortedSet<Long> skipped = new ConcurrentSkipListSet<>();
 
     boolean isSkipped(long index) {
         return !skipped.isEmpty() && skipped.contains(index);
@@ -45,16 +32,9 @@ public final class SkipRegistry implements StateMachine<Long, String> {
         skipped.add(index);
     }
 
-    /** Fails if this member applied the command: its state has diverged from members that skipped it. */
     @Override
     public String apply(CommandContext context, Long index) {
-        if (!skipped.contains(index)) {
-            throw new IllegalStateException(
-                    "Entry " + index + " was to be skipped on all members, but this member has already applied it."
-                            + " If other members skipped it, this member's state has diverged: replace it with a new"
-                            + " member. If all members halt here, none of them skipped it: skip the entry at"
-                            + " which they are halted.");
-        }
+        skip(index);
         return "skipped";
     }
 
@@ -65,7 +45,7 @@ public final class SkipRegistry implements StateMachine<Long, String> {
 
     @Override
     public Optional<View> view() {
-        SortedSet<Long> copy = skipped();
+        SortedSet<Long> copy = new TreeSet<>(skipped);
         return Optional.of(out -> write(copy, out));
     }
 
@@ -82,10 +62,10 @@ public final class SkipRegistry implements StateMachine<Long, String> {
         }
     }
 
+    /** Adds the snapshot's indexes. Those already known stay, because a skip is permanent. */
     @Override
     public void restore(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
-        skipped.clear();
         for (int left = data.readInt(); left > 0; left--) {
             skipped.add(data.readLong());
         }

@@ -1,10 +1,10 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.CompactionPolicy;
-import dev.pando.MachinesStatus;
 import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.EntryRun;
+import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -18,7 +18,9 @@ import dev.pando.storage.StorageFullException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -42,6 +44,7 @@ public final class SnapshotScheduler {
     private final LogCompactor compactor;
     private final HostedMachines machines;
     private final HaltController halts;
+    private final AppliedIndexWaiters applied;
 
     /** The log bytes applied since the current snapshot. The next two fields also count from that snapshot. */
     private long logBytes;
@@ -67,7 +70,8 @@ public final class SnapshotScheduler {
             NodeResources resources,
             LogCompactor compactor,
             HostedMachines machines,
-            HaltController halts) {
+            HaltController halts,
+            AppliedIndexWaiters applied) {
         this.node = node;
         this.loop = resources.loops().machines;
         this.store = resources.store().snapshots();
@@ -75,6 +79,7 @@ public final class SnapshotScheduler {
         this.compactor = compactor;
         this.machines = machines;
         this.halts = halts;
+        this.applied = applied;
         this.sinceNanos = loop.nanoTime();
     }
 
@@ -129,15 +134,19 @@ public final class SnapshotScheduler {
      * @return false if the state machines cannot take such a snapshot now
      */
     public boolean request(long upTo) {
-        MachinesStatus status = halts.status();
-        boolean canTake = machines.isLoaded() && status.haltedIndex() == 0 && status.appliedIndex() >= upTo;
+        boolean canTake = machines.isLoaded() && applied.highestApplied() >= upTo && halts.isEmpty();
         if (canTake) {
             loop.execute(() -> {
-                requestedIndex = Math.max(requestedIndex, upTo);
+                requestOnLoop(upTo);
                 takeIfDue();
             });
         }
         return canTake;
+    }
+
+    /** Requests a snapshot regardless of the policy. The next {@link #takeIfDue} that can take one does. */
+    void requestOnLoop(long upTo) {
+        requestedIndex = Math.max(requestedIndex, upTo);
     }
 
     /** Returns whether a snapshot is in progress. Called by any thread. */
@@ -154,12 +163,13 @@ public final class SnapshotScheduler {
     /** Takes a snapshot if one was requested or the policy says that one is due, unless one is in progress. */
     void takeIfDue() {
         AppliedState state = machines.state();
-        if (state == null || halts.reason() != null || inProgress) {
+        if (state == null || !machines.isCaughtUp() || !halts.isEmpty() || inProgress) {
             return;
         }
         boolean isRequested = isRequested();
         requestedIndex = -1; // if this attempt fails, the requester retries
-        if (!isRequested && (entries == 0 || isBackingOff())) {
+        // Until a state machine is used, the members may still be resumed with a raw log.
+        if (!isRequested && (entries == 0 || machines.used().isEmpty() || isBackingOff())) {
             return;
         }
         SnapshotStore.Snapshot current = store.current();
@@ -175,7 +185,7 @@ public final class SnapshotScheduler {
                 return;
             }
             take(state);
-        } catch (IOException | RuntimeException e) {
+        } catch (Exception | Error e) { // taking a snapshot changes no state, so even an Error is only a failed attempt
             finished(e);
         }
     }
@@ -188,17 +198,21 @@ public final class SnapshotScheduler {
         SnapshotPoint point = state.point();
         SessionTable sessions = state.sessions().copy();
         List<ResultCache.Result> results = machines.results().all();
-        List<SnapshotCodec.Content> views = new ArrayList<>();
+        results.removeIf(result -> CommandOutcome.haltIn(result.encoded()) != null); // true only on this member
+        Map<String, StateMachine<?, ?>> included = new LinkedHashMap<>();
+        included.put(SkipRegistry.TYPE.name(), machines.skips());
         for (HostedMachine<?, ?> machine : machines.all()) {
-            StateMachine.View view = machine.machine().view().orElse(null);
-            if (view != null) {
-                views.add(new SnapshotCodec.Content(machine.type().name(), view));
+            if (machine.hasState()) { // a member that lacks an unused state machine can still restore the snapshot
+                included.put(machine.type().name(), machine.machine());
             }
         }
+        List<SnapshotCodec.Content> views = new ArrayList<>();
+        included.forEach(
+                (name, machine) -> machine.view().ifPresent(view -> views.add(new SnapshotCodec.Content(name, view))));
         long takenBytes = logBytes;
         long takenEntries = entries;
         LogCompactor.SnapshotTask task;
-        if (views.size() == machines.all().size()) {
+        if (views.size() == included.size()) {
             task = snapshots -> {
                 try (SnapshotStore.Writer writer = snapshots.create(point)) {
                     SnapshotCodec.write(writer, sessions, results, views);
@@ -206,7 +220,7 @@ public final class SnapshotScheduler {
                 }
             };
         } else {
-            task = new Written(writeBlocking(point, sessions, results));
+            task = new Written(writeBlocking(point, sessions, results, included));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         done.whenComplete((nothing, failure) -> loop.execute(() -> {
@@ -222,11 +236,13 @@ public final class SnapshotScheduler {
 
     /** Writes all state machines on the current thread, blocking commands. Used if any of them provides no view. */
     private SnapshotStore.Writer writeBlocking(
-            SnapshotPoint point, SessionTable sessions, List<ResultCache.Result> results) throws IOException {
+            SnapshotPoint point,
+            SessionTable sessions,
+            List<ResultCache.Result> results,
+            Map<String, StateMachine<?, ?>> included)
+            throws IOException {
         List<SnapshotCodec.Content> contents = new ArrayList<>();
-        machines.all()
-                .forEach(machine -> contents.add(new SnapshotCodec.Content(
-                        machine.type().name(), out -> machine.machine().snapshot(out))));
+        included.forEach((name, machine) -> contents.add(new SnapshotCodec.Content(name, machine::snapshot)));
         SnapshotStore.Writer writer = store.create(point);
         boolean written = false;
         try {

@@ -3,6 +3,7 @@ package dev.pando.runtime.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
+import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.runtime.session.ResultCache;
@@ -68,15 +69,12 @@ final class CommittedCommandsTest {
     }
 
     @Test
-    void whatWasCarriedOutIsNotGivenUp() {
-        assertThat(claim.abandonFrom(105)).isEmpty();
-        assertThat(claim.abandonFrom(104)).isEqualTo(commands.subList(3, 4));
+    void aHaltSettlesOnlyItsOwnCommand() {
         claim.applied(SESSION, 21, outcome("A"));
+        claim.halted(SESSION, 22, new MachineHaltedException("Halted.", 102));
+        claim.drainCompletions(answers);
 
-        assertThat(claim.abandonFrom(0)).isEqualTo(commands.subList(1, 3));
-        claim.completeUpTo(104, kept, answers);
-
-        assertThat(answered()).containsExactly("A", "waits", "waits", "waits");
-        assertThat(claim.isSettled()).isTrue();
+        assertThat(answered()).containsExactly("A", "MachineHaltedException", "waits", "waits");
+        assertThat(claim.unsettled()).isEqualTo(commands.subList(2, 4));
     }
 }

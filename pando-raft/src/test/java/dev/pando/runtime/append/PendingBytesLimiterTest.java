@@ -32,8 +32,8 @@ final class PendingBytesLimiterTest {
     private final PendingBytesLimiter room = new PendingBytesLimiter(ROOM_BYTES);
 
     /** There is no leader: nothing that is sent gets a response. */
-    private final MemberSession session =
-            new MemberSession(new ManualLoop(), Runnable::run, () -> SESSION, 100, id -> {}, append -> {}, commands -> {
+    private final MemberSession session = new MemberSession(
+            new ManualLoop(), Runnable::run, () -> SESSION, 100, append -> null, id -> {}, append -> {}, commands -> {
                 throw new UnsupportedOperationException();
             });
 

@@ -227,6 +227,27 @@ final class SimulatedCluster implements Machine.Owner {
         return cluster;
     }
 
+    /** As {@link #of}, and its members support only this protocol level until a test changes that. */
+    static SimulatedCluster atLevel(int level, int members, long seed) {
+        return atLevel(level, members, seed, Raft.options());
+    }
+
+    static SimulatedCluster atLevel(int level, int members, long seed, RaftOptions options) {
+        SimulatedCluster cluster =
+                new SimulatedCluster(new World(seed, options, CoreOptions.DEFAULT, MemoryOptions.defaults()));
+        for (int i = 0; i < members; i++) {
+            Machine machine = cluster.machine();
+            machine.setHighestLevel(level);
+            if (i == 0) {
+                cluster.up(machine, MemberBootstrap.Intent.START);
+            } else {
+                cluster.up(
+                        machine, MemberBootstrap.Intent.JOIN, cluster.machines().get(0));
+            }
+        }
+        return cluster;
+    }
+
     /** As {@link #of}, and its members have these options. */
     static SimulatedCluster of(int members, long seed, RaftOptions options) {
         return of(members, seed, options, MemoryOptions.defaults());

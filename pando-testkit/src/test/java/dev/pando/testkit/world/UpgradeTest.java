@@ -39,7 +39,7 @@ final class UpgradeTest {
     private static final int OLDER = 1;
     private static final int NEWER = 2;
 
-    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+    private final SimulatedCluster cluster = SimulatedCluster.atLevel(OLDER, 3, 1);
     private final List<Machine> machines = List.copyOf(cluster.machines());
     private final Machine first = machines.get(0);
     private final Machine second = machines.get(1);

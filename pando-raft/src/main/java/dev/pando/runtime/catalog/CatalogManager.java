@@ -1,0 +1,187 @@
+package dev.pando.runtime.catalog;
+
+import dev.pando.core.Event;
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maintains the catalog of state machines in the cluster's configuration. The leader adds a state machine once every
+ * member has registered it, and withdraws one that was never used when a member comes back without it. At protocol
+ * level 1 there is no catalog; the leader derives the first one from its log and snapshot. Runs on the node's event
+ * loop.
+ */
+public final class CatalogManager {
+    private final NodeContext node;
+    private final MachineRegistry registry;
+    private final MemberRegistrations members;
+    private final LogUsage usage;
+
+    /** The applied index when this leader first considered the level in {@link #derivingTerm}. */
+    private long derivingIndex;
+
+    private long derivingTerm;
+
+    /** The last logged reason why no catalog can be derived. */
+    private String loggedObstacle = "";
+
+    public CatalogManager(NodeContext node, MachineRegistry registry, MemberRegistrations members, LogUsage usage) {
+        this.node = node;
+        this.registry = registry;
+        this.members = members;
+        this.usage = usage;
+    }
+
+    public void tick() {
+        boolean staysRaw = registry.isRaw() && node.configuration().machines().isEmpty();
+        if (staysRaw || !node.isLeader() || !hasCatalog() || !node.hasAppliedOwnTerm()) {
+            return;
+        }
+        List<CatalogEntry> current = node.configuration().machines();
+        List<CatalogEntry> wanted = wanted(current);
+        if (!wanted.equals(current)) {
+            node.request(id -> new Event.SetCatalog(id, wanted), outcome -> {
+                // If the core rejects the change, the next tick retries it.
+            });
+        }
+    }
+
+    private boolean hasCatalog() {
+        return node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG;
+    }
+
+    private List<CatalogEntry> wanted(List<CatalogEntry> current) {
+        if (current.isEmpty() && usage.hasRawEntries()) {
+            return current;
+        }
+        List<CatalogEntry> wanted = new ArrayList<>(current);
+        wanted.removeIf(this::isRolledBack);
+        for (CatalogEntry own : registry.asCatalog()) {
+            if (!current.contains(own) && !hasIdOf(own, wanted) && members.doAllHave(own)) {
+                wanted.add(own);
+            }
+        }
+        // An empty catalog makes the log raw, which is possible only if nothing in it is for state machines.
+        boolean isImpossible = wanted.isEmpty() && (usage.hasCommands() || usage.hasSnapshot());
+        return isImpossible ? current : wanted.stream().sorted().toList();
+    }
+
+    private boolean isRolledBack(CatalogEntry entry) {
+        return !entry.isRetired()
+                && members.anyLacking(entry).isPresent()
+                && usage.coversSnapshot()
+                && !usage.isUsed(MachineRegistry.idOf(entry.name()));
+    }
+
+    private static boolean hasIdOf(CatalogEntry entry, List<CatalogEntry> catalog) {
+        int id = MachineRegistry.idOf(entry.name());
+        return catalog.stream().anyMatch(other -> MachineRegistry.idOf(other.name()) == id);
+    }
+
+    /** Returns the catalog for a higher protocol level, or null if it cannot be derived yet. Called on the leader. */
+    public @Nullable List<CatalogEntry> forNextLevel() {
+        if (hasCatalog()) {
+            return node.configuration().machines();
+        }
+        if (!node.hasAppliedOwnTerm() || !members.unknown().isEmpty()) {
+            return null;
+        }
+        if (derivingTerm != node.term()) {
+            derivingTerm = node.term();
+            derivingIndex = node.appliedIndex();
+        }
+        MachineProgress progress = usage.progress();
+        if (progress != null && progress.appliedIndex() < derivingIndex) {
+            return null;
+        }
+        List<CatalogEntry> derived = registry.asCatalog().stream()
+                .filter(own -> usage.isUsed(MachineRegistry.idOf(own.name())) || members.doAllHave(own))
+                .toList();
+        String obstacle = obstacleTo(derived, progress);
+        if (obstacle != null && !obstacle.equals(loggedObstacle)) {
+            loggedObstacle = obstacle;
+            node.log()
+                    .warn(
+                            "The cluster stays at protocol level 1, because its state machines are unclear. {}",
+                            obstacle);
+        }
+        return obstacle == null ? derived : null;
+    }
+
+    /** A catalog is permanent, so none is recorded while a member or the log contradicts it. */
+    private @Nullable String obstacleTo(List<CatalogEntry> derived, @Nullable MachineProgress progress) {
+        boolean acceptsMixedLog = node.config().options().acceptsMixedLog();
+        Optional<Server> disagreeing = members.anyDisagreeing(registry.isRaw()).or(() -> derived.stream()
+                .flatMap(entry -> members.anyWithOtherKind(entry).stream())
+                .findFirst());
+        if (disagreeing.isPresent()) {
+            return "The member at " + disagreeing.get().address() + " has other state machines than the leader."
+                    + " Register the same state machines on all members.";
+        }
+        if (progress == null) {
+            return usage.hasCommands() && !acceptsMixedLog
+                    ? "The log holds commands, but no member has state machines. Register them, or set"
+                            + " RaftOptions.acceptMixedLog (--accept-mixed-log) to keep the log raw."
+                    : null;
+        }
+        return derived.isEmpty()
+                ? "No state machine is registered on all members."
+                : progress.haltMessage(acceptsMixedLog);
+    }
+
+    /** Returns why a server that is not a member yet may not join, or null if it may. */
+    public Packet.@Nullable Refusal checkJoin(Packet.Join join) {
+        List<Packet.MachineRef> offered = join.machines();
+        if (offered == null) { // an older version, or a request that an older member forwarded
+            return hasCatalog()
+                    ? new Packet.Refusal(
+                            Packet.Refusal.Code.BUSY,
+                            null,
+                            "The request does not state the joining member's state machines; retry.")
+                    : null;
+        }
+        boolean isRaw = hasCatalog() ? node.configuration().machines().isEmpty() : registry.isRaw();
+        List<CatalogEntry> required = hasCatalog()
+                ? node.configuration().machines()
+                : registry.asCatalog().stream()
+                        .filter(own -> offered.isEmpty() || usage.isUsed(MachineRegistry.idOf(own.name())))
+                        .toList();
+        String mismatch;
+        if (isRaw) {
+            // While every member has state machines that wait to be listed, a joining member may have them too.
+            mismatch = offered.isEmpty() || members.anyDisagreeing(false).isEmpty() ? null : Mismatches.rawLog(offered);
+        } else {
+            mismatch = Mismatches.lacking(required, offered);
+        }
+        if (mismatch != null) {
+            return new Packet.Refusal(Packet.Refusal.Code.INVALID, null, mismatch);
+        }
+        return null;
+    }
+
+    /** Returns why a state machine cannot be retired, or null if it can be or already is. */
+    public Packet.@Nullable Refusal checkRetirement(String name) {
+        if (node.configuration().machine(name).isPresent()) {
+            return null;
+        }
+        String why = hasCatalog()
+                ? "The cluster has no such state machine. "
+                        + Mismatches.listing(node.configuration().machines())
+                : "The cluster is at protocol level 1. Upgrade all members, and raise or unset maxProtocolLevel.";
+        return new Packet.Refusal(Packet.Refusal.Code.INVALID, null, why);
+    }
+
+    /** Returns the current catalog with one state machine retired. */
+    public List<CatalogEntry> withRetired(String name) {
+        return node.configuration().machines().stream()
+                .map(entry -> entry.name().equals(name) ? new CatalogEntry(name, entry.kind(), true) : entry)
+                .toList();
+    }
+}

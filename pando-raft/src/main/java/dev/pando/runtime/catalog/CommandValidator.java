@@ -1,0 +1,229 @@
+package dev.pando.runtime.catalog;
+
+import dev.pando.Codec;
+import dev.pando.MachineType;
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.membership.Server;
+import dev.pando.internal.LongMap;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Packet.Refusal;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a payload may enter the log: its state machine must be usable, and it must be decodable. Runs on the
+ * node's event loop, where it calls the application's codecs.
+ */
+public final class CommandValidator {
+    /** The codecs that accept any bytes, so that decoding would only cost a copy. */
+    private static final Set<Class<?>> TOTAL_CODECS =
+            Set.of(Codec.bytes().getClass(), Codec.buffers().getClass());
+
+    private final NodeContext node;
+    private final MachineRegistry registry;
+    private final MemberRegistrations members;
+    private final LogUsage usage;
+
+    /** The catalog that {@link #byId} indexes. */
+    private List<CatalogEntry> indexed = List.of();
+
+    private final LongMap<CatalogEntry> byId = new LongMap<>();
+
+    public CommandValidator(NodeContext node, MachineRegistry registry, MemberRegistrations members, LogUsage usage) {
+        this.node = node;
+        this.registry = registry;
+        this.members = members;
+        this.usage = usage;
+    }
+
+    /** Returns whether the leader can append a rejection entry in place of a bad payload with this id. */
+    public boolean canReplace(int machine) {
+        return machine != LogUsage.RAW && !node.configuration().machines().isEmpty();
+    }
+
+    /**
+     * Checks the state machine that payloads are for.
+     *
+     * @param machine its id, or 0 for raw entries
+     * @param target the name and kind that a client means, or null if they are not stated
+     * @param sender the member whose own session the payloads are in; null for a client
+     * @return null if the payloads may enter the log; a rejection with the code {@code BUSY} if they may soon
+     */
+    public @Nullable Refusal checkMachine(int machine, Packet.@Nullable MachineRef target, @Nullable MemberId sender) {
+        if (machine == LogUsage.RAW) {
+            return allowsRawEntries()
+                    ? null
+                    : invalid(
+                            "This cluster's log belongs to its state machines. Submit a command instead of appending.");
+        }
+        if (machine == OperatorEntries.MACHINE) {
+            return sender == null ? invalid("Only a member can skip a command; clients cannot.") : null;
+        }
+        CatalogEntry listed = listed(machine);
+        CatalogEntry entry = listed != null ? listed : registered(machine);
+        if (entry == null) {
+            // A leader that lacks a state machine must not take it away from the members that have it.
+            return !hasCatalog() && usage.isUsed(machine) ? null : invalid(describeUnknown(machine, target));
+        }
+        String problem = checkTarget(entry, target);
+        if (problem == null && entry.isRetired()) {
+            problem = "State machine '" + entry.name() + "' is retired, and its name cannot be used again.";
+        }
+        if (problem == null && sender != null && members.lacks(sender, entry)) {
+            problem = "The cluster's state machine " + Mismatches.describe(entry.name(), entry.kind())
+                    + " is not the one that this member has registered. Correct its name or kind on this member.";
+        }
+        if (problem != null) {
+            return invalid(problem);
+        }
+        boolean isUnlisted = listed == null && hasCatalog();
+        return !isUnlisted && usage.isUsed(machine) ? null : checkFirstUse(entry, isUnlisted);
+    }
+
+    private boolean allowsRawEntries() {
+        if (hasCatalog()) {
+            return node.configuration().machines().isEmpty() && (registry.isRaw() || usage.hasRawEntries());
+        }
+        return registry.isRaw()
+                && (!usage.hasCommands() || node.config().options().acceptsMixedLog());
+    }
+
+    private @Nullable String checkTarget(CatalogEntry entry, Packet.@Nullable MachineRef target) {
+        if (target == null) {
+            return null;
+        }
+        if (!target.name().equals(entry.name())) {
+            return describeUnknown(0, target);
+        }
+        return target.kind().isEmpty() || MachineRegistry.areCompatible(target.kind(), entry.kind())
+                ? null
+                : "The cluster's state machine " + Mismatches.describe(entry.name(), entry.kind()) + " is not of kind '"
+                        + target.kind() + "'. Check the name, and the type that it is used with.";
+    }
+
+    private String describeUnknown(int machine, Packet.@Nullable MachineRef target) {
+        List<CatalogEntry> catalog = hasCatalog() ? node.configuration().machines() : registry.asCatalog();
+        if (catalog.isEmpty() && (registry.isRaw() || usage.hasRawEntries())) {
+            return "This cluster has no state machines. Its log is raw: append to it instead of submitting a command.";
+        }
+        return "The cluster has no state machine " + (target == null ? "with id " + machine : "'" + target.name() + "'")
+                + ". " + Mismatches.listing(catalog)
+                + " A state machine is usable once every member has registered it.";
+    }
+
+    /** Checks a state machine that has no entry in the log yet, so that members may still lack it. */
+    private @Nullable Refusal checkFirstUse(CatalogEntry entry, boolean isUnlisted) {
+        if (isUnlisted && node.configuration().machines().isEmpty() && usage.hasRawEntries()) {
+            return invalid(describeUnknown(0, null));
+        }
+        Optional<Server> lacking = members.anyLacking(entry);
+        Refusal soon =
+                new Refusal(Refusal.Code.BUSY, null, "State machine '" + entry.name() + "' is being added; retry.");
+        if (lacking.isPresent()) {
+            return !usage.coversSnapshot() ? soon : notUsableYet(entry, lacking.get(), "has not registered it");
+        }
+        if (!isUnlisted) {
+            return null;
+        }
+        return members.unknown().stream()
+                .filter(server -> node.isLeader() && !node.isResponsive(server.id()))
+                .map(server -> notUsableYet(entry, server, "is unreachable, so it is not known to have registered it"))
+                .findFirst()
+                .orElse(soon);
+    }
+
+    private static Refusal notUsableYet(CatalogEntry entry, Server member, String why) {
+        return invalid("State machine " + Mismatches.describe(entry.name(), entry.kind())
+                + " is not usable yet: the member at " + member.address() + " " + why + ".");
+    }
+
+    /** Returns why a payload must not enter the log, or null if it may. Its state machine has been checked. */
+    public @Nullable String checkPayload(int machine, byte[] payload) {
+        if (payload.length > node.config().maxEntryBytes()) {
+            return "A payload has " + payload.length + " bytes; this cluster's limit is "
+                    + node.config().maxEntryBytes() + ".";
+        }
+        MachineType<?, ?> type = machine == LogUsage.RAW ? null : registry.type(machine);
+        if (type == null || TOTAL_CODECS.contains(type.commands().getClass())) {
+            return null;
+        }
+        try {
+            type.commands().decode(ByteBuffer.wrap(payload).asReadOnlyBuffer());
+            return null;
+        } catch (Exception | Error e) { // decoding changes no state, so even an Error fails only this command
+            return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: " + e;
+        }
+    }
+
+    /**
+     * Checks one of this member's own payloads before it gets a sequence number, if the leader could not replace it by a
+     * rejection entry. A rejection by the leader would then end the session, and with it the payload's neighbours.
+     *
+     * @return why the payload must not be sent, or null if it may
+     */
+    public @Nullable String checkBeforeSending(int machine, byte[] payload) {
+        if (canReplace(machine)) {
+            return null;
+        }
+        Refusal rejection = checkMachine(machine, null, node.self());
+        return rejection != null && rejection.code() == Refusal.Code.INVALID
+                ? rejection.detail()
+                : checkPayload(machine, payload);
+    }
+
+    /** Records that the leader has appended checked payloads. */
+    public void accept(int machine) {
+        usage.appending(machine);
+    }
+
+    /** Returns whether the leader may append a timer entry for a state machine, and records that it will. */
+    public boolean acceptTimer(int machine) {
+        boolean isUsable = checkMachine(machine, null, node.self()) == null;
+        if (isUsable) {
+            accept(machine);
+        }
+        return isUsable;
+    }
+
+    /** Returns whether this is a command, and this member has no state machines although the cluster has some. */
+    public boolean isOnlyOnOthers(int machine) {
+        if (machine == LogUsage.RAW || machine == OperatorEntries.MACHINE || !registry.isRaw()) {
+            return false;
+        }
+        return hasCatalog()
+                ? canReplace(machine)
+                : usage.hasCommands() && !node.config().options().acceptsMixedLog();
+    }
+
+    private boolean hasCatalog() {
+        return node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the lists are immutable, and this runs for each batch
+    private @Nullable CatalogEntry listed(int machine) {
+        List<CatalogEntry> catalog = node.configuration().machines();
+        if (catalog != indexed) {
+            indexed = catalog;
+            byId.clear();
+            catalog.forEach(entry -> byId.put(MachineRegistry.idOf(entry.name()), entry));
+        }
+        return byId.get(machine);
+    }
+
+    private @Nullable CatalogEntry registered(int machine) {
+        MachineType<?, ?> type = registry.type(machine);
+        return type == null ? null : new CatalogEntry(type.name(), type.kind(), false);
+    }
+
+    private static Refusal invalid(String detail) {
+        return new Refusal(Refusal.Code.INVALID, null, detail);
+    }
+}

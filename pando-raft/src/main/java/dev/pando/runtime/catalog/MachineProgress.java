@@ -1,0 +1,16 @@
+package dev.pando.runtime.catalog;
+
+import org.jspecify.annotations.Nullable;
+
+/** What the catalog needs to know of this member's state machines. Called by any thread. */
+public interface MachineProgress {
+    /** The last index that was applied, or passed over for a halted state machine. */
+    long appliedIndex();
+
+    /** Whether a snapshot or an entry up to {@link #appliedIndex} has data of this state machine. */
+    boolean hasUsed(int machine);
+
+    /** Returns why a state machine is halted, or null if none is. */
+    @Nullable
+    String haltMessage(boolean ignoringRawEntries);
+}

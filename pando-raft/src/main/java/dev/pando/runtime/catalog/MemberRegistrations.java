@@ -1,0 +1,82 @@
+package dev.pando.runtime.catalog;
+
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.transport.Packet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machines that each member has registered, as it last stated them. Members that support only protocol level
+ * 1 state nothing. Runs on the node's event loop.
+ */
+public final class MemberRegistrations {
+    private final NodeContext node;
+    private final Map<MemberId, List<Packet.MachineRef>> stated = new HashMap<>();
+
+    public MemberRegistrations(NodeContext node, MachineRegistry own) {
+        this.node = node;
+        stated.put(node.self(), own.refs());
+    }
+
+    /** @param machines null if the member has connected with a version that states none */
+    public void update(MemberId member, @Nullable List<Packet.MachineRef> machines) {
+        stated.keySet()
+                .removeIf(other -> !other.equals(node.self()) && node.core().wasRemoved(other));
+        if (machines == null) {
+            stated.remove(member);
+        } else {
+            stated.put(member, machines);
+        }
+    }
+
+    /** Returns whether a member is known not to have a state machine. */
+    boolean lacks(MemberId member, CatalogEntry entry) {
+        List<Packet.MachineRef> machines = stated.get(member);
+        return machines != null && !MachineRegistry.includes(machines, entry);
+    }
+
+    /** Returns a member that is known not to have a state machine. */
+    Optional<Server> anyLacking(CatalogEntry entry) {
+        return servers().filter(server -> lacks(server.id(), entry)).findFirst();
+    }
+
+    /** Returns a member that is known to have another kind of state machine under the entry's name. */
+    Optional<Server> anyWithOtherKind(CatalogEntry entry) {
+        return servers()
+                .filter(server -> lacks(server.id(), entry))
+                .filter(server -> of(server).stream().anyMatch(own -> own.name().equals(entry.name())))
+                .findFirst();
+    }
+
+    /** Returns a member that is known to have state machines if {@code isRaw} is true, or none if it is false. */
+    Optional<Server> anyDisagreeing(boolean isRaw) {
+        return servers()
+                .filter(server -> stated.containsKey(server.id()) && of(server).isEmpty() != isRaw)
+                .findFirst();
+    }
+
+    /** Returns the members that have not stated their state machines. */
+    List<Server> unknown() {
+        return servers().filter(server -> !stated.containsKey(server.id())).toList();
+    }
+
+    boolean doAllHave(CatalogEntry entry) {
+        return unknown().isEmpty() && anyLacking(entry).isEmpty();
+    }
+
+    private List<Packet.MachineRef> of(Server server) {
+        return stated.getOrDefault(server.id(), List.of());
+    }
+
+    private Stream<Server> servers() {
+        return node.configuration().servers().stream();
+    }
+}

@@ -1,0 +1,75 @@
+package dev.pando.runtime.catalog;
+
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.transport.Packet;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Describes how a member's state machines differ from the cluster's, with the option or flag to change. */
+final class Mismatches {
+    private static final String MAP = "pando/map";
+
+    private Mismatches() {}
+
+    /** Describes a member that has state machines in a cluster whose log is raw. */
+    static String rawLog(List<Packet.MachineRef> registered) {
+        return "The cluster's log is raw, but this member has state machines: "
+                + registered.stream()
+                        .map(own -> describe(own.name(), own.kind()))
+                        .collect(Collectors.joining(", "))
+                + ". Start it without RaftOptions.machine or a recipe's register()"
+                + (registered.stream().anyMatch(own -> own.kind().equals(MAP)) ? " (in the CLI, without --map)." : ".");
+    }
+
+    /** Describes the required state machines that a member lacks; null if it lacks none and is not raw. */
+    static @Nullable String lacking(List<CatalogEntry> required, List<Packet.MachineRef> registered) {
+        List<CatalogEntry> lacking = required.stream()
+                .filter(entry -> !entry.isRetired() && !MachineRegistry.includes(registered, entry))
+                .toList();
+        if (lacking.isEmpty()) {
+            return registered.isEmpty() ? noMachines() : null;
+        }
+        return lacking.stream().map(entry -> lacking(entry, registered)).collect(Collectors.joining(" "));
+    }
+
+    static String noMachines() {
+        return "The cluster's log belongs to state machines, but this member has none. Register the cluster's state"
+                + " machines with RaftOptions.machine or a recipe's register() (in the CLI, --map NAME).";
+    }
+
+    private static String lacking(CatalogEntry entry, List<Packet.MachineRef> registered) {
+        String own = registered.stream()
+                .filter(machine -> machine.name().equals(entry.name()))
+                .map(machine ->
+                        machine.kind().isEmpty() ? "has with no kind" : "has with kind '" + machine.kind() + "'")
+                .findAny()
+                .orElse("lacks");
+        return "The cluster has state machine " + describe(entry.name(), entry.kind()) + ", which this member " + own
+                + ". Register it with " + howToRegister(entry) + ".";
+    }
+
+    private static String howToRegister(CatalogEntry entry) {
+        return switch (entry.kind()) {
+            case MAP -> "ReplicatedMap.register (in the CLI, --map " + entry.name() + ")";
+            case "pando/lock" -> "ReplicatedLock.register or LeaderElection.register";
+            case "pando/queue" -> "ReplicatedQueue.register";
+            case "pando/counter" -> "ReplicatedCounter.register";
+            default -> "RaftOptions.machine";
+        };
+    }
+
+    /** Returns a sentence that lists the state machines that are not retired. */
+    static String listing(List<CatalogEntry> catalog) {
+        String names = catalog.stream()
+                .filter(entry -> !entry.isRetired())
+                .map(entry -> describe(entry.name(), entry.kind()))
+                .collect(Collectors.joining(", "));
+        return "Its state machines: " + (names.isEmpty() ? "none" : names) + ".";
+    }
+
+    static String describe(String name, String kind) {
+        return "'" + name + "'" + (kind.isEmpty() ? "" : " (" + kind + ")");
+    }
+}

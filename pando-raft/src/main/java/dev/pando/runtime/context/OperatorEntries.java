@@ -1,0 +1,41 @@
+package dev.pando.runtime.context;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The payloads of the entries for Pando's built-in state machine. A skip request is the index of the entry to skip. A
+ * rejection entry, which needs protocol level 2, is an index of 0 followed by a message. The leader appends it in place
+ * of a bad command, so that the command's sequence number is used and its session continues.
+ */
+public final class OperatorEntries {
+    /** The state machine id of these entries. */
+    public static final int MACHINE = MachineRegistry.SKIP_COMMANDS.id();
+
+    private static final int MAX_REASON_CHARS = 500;
+
+    private OperatorEntries() {}
+
+    /** Builds the payload of a rejection entry. The reason is shortened so that the payload fits the size limit. */
+    public static byte[] rejection(String reason, int maxEntryBytes) {
+        byte[] text =
+                reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS)).getBytes(UTF_8);
+        int length = Math.max(0, Math.min(text.length, maxEntryBytes - Long.BYTES));
+        return ByteBuffer.allocate(Long.BYTES + length)
+                .putLong(0)
+                .put(text, 0, length)
+                .array();
+    }
+
+    /** Returns the index that a payload asks to skip, or 0 if it is not a skip request. */
+    public static long skippedIndex(ByteBuffer payload) {
+        return payload.remaining() == Long.BYTES ? payload.getLong(payload.position()) : 0;
+    }
+
+    /** Returns the message of a rejection entry. */
+    public static String reason(ByteBuffer payload) {
+        int start = Math.min(payload.limit(), payload.position() + Long.BYTES);
+        return UTF_8.decode(payload.duplicate().position(start)).toString();
+    }
+}

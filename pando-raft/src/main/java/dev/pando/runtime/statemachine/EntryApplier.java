@@ -1,0 +1,338 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.MachineType;
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.EntryRun;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.PayloadView;
+import dev.pando.internal.CommandOutcome;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.runtime.env.MemberLogger;
+import dev.pando.runtime.snapshot.AppliedState;
+import dev.pando.storage.LogStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies committed entries to the state machines and reports the outcomes. Runs on the state machine loop.
+ *
+ * <p>A state machine that throws is halted before that entry. Its later entries are passed over, and their callers are
+ * told of the halt; the other state machines continue. When the halt ends, the state machine replays the entries that
+ * it has missed. New entries wait for a replay, so a skip request always finds each state machine at its halt.
+ */
+final class EntryApplier {
+    private static final CommandOutcome<String> SKIPPED =
+            new CommandOutcome<>(null, "This command was skipped by an operator.");
+
+    private static final CommandOutcome<String> SKIP_DONE = new CommandOutcome<>("skipped", null);
+
+    private final MemberLogger log;
+    private final LogStore store;
+    private final HostedMachines machines;
+    private final HaltController halts;
+    private final ResultWaiters resultWaiters;
+    private final ClientResultSender clients;
+    private final SnapshotScheduler snapshots;
+
+    /** A reusable view of the payloads being applied. */
+    private final PayloadView payloads = new PayloadView();
+
+    EntryApplier(
+            NodeResources resources,
+            HostedMachines machines,
+            HaltController halts,
+            ResultWaiters resultWaiters,
+            ClientResultSender clients,
+            SnapshotScheduler snapshots) {
+        this.log = resources.log();
+        this.store = resources.store();
+        this.machines = machines;
+        this.halts = halts;
+        this.resultWaiters = resultWaiters;
+        this.clients = clients;
+        this.snapshots = snapshots;
+    }
+
+    /**
+     * Applies consecutive entries. Those up to the applied index go only to the state machines that are catching up.
+     *
+     * @return false if applying stopped because a state machine must be rebuilt or needs earlier entries
+     */
+    boolean apply(List<LogEntry> entries, AppliedState state) {
+        int known = (int) Math.max(
+                0, Math.min(entries.size(), state.index() + 1 - entries.get(0).index()));
+        try {
+            for (EntryRun run : Entries.runsOf(entries.subList(0, known))) {
+                if (!replay(run)) {
+                    return false;
+                }
+            }
+            for (EntryRun run : Entries.runsOf(entries.subList(known, entries.size()))) {
+                if (!applyNew(run, state)) {
+                    return false;
+                }
+            }
+            return true;
+        } finally {
+            payloads.clear();
+        }
+    }
+
+    private boolean applyNew(EntryRun run, AppliedState state) {
+        LogEntry first = run.first();
+        if (first.index() != state.index() + 1) {
+            throw new IllegalStateException("The state machines received entry " + first.index()
+                    + " out of order, after entry " + state.index() + ".");
+        }
+        if (first.machine() == OperatorEntries.MACHINE) {
+            return applyOperatorEntries(run, state);
+        }
+        int count = run.size();
+        if (first.machine() != 0) {
+            count = applyToMachine(run, false);
+        } else if (first.kind() == EntryKind.DATA) {
+            machines.all().forEach(machine -> haltAtRawEntry(machine.id(), run));
+        }
+        if (count > 0) {
+            advance(run.part(0, count), state);
+        }
+        return machines.isCaughtUp() && !machines.isStopped();
+    }
+
+    private void advance(EntryRun run, AppliedState state) {
+        LogEntry first = run.first();
+        state.apply(run);
+        snapshots.applied(run);
+        if (first.kind() == EntryKind.SESSION) {
+            machines.results().forget(first.session()); // results of an earlier session with the same id
+        }
+        if (first.kind() == EntryKind.SESSION || first.kind() == EntryKind.CONFIG) {
+            machines.results().retain(session -> state.sessions().get(session) != null);
+        }
+        if (first.kind() == EntryKind.CONFIG) {
+            machines.configure(state.point().configuration().configuration());
+            if (ignoresRawEntries()) {
+                resume(halts.end(halt -> halt.reason() == Halt.Reason.RAW_ENTRY));
+            }
+        }
+    }
+
+    /** Gives a run that the other state machines have passed to those that are catching up. */
+    private boolean replay(EntryRun run) {
+        LogEntry first = run.first();
+        long end = first.index() + run.size();
+        boolean isAnyDiscarded = false;
+        for (int id : machines.replaying()) {
+            long from = Math.max(first.index(), machines.nextIndexOf(id));
+            if (from >= end) {
+                continue;
+            }
+            EntryRun needed = run.part((int) (from - first.index()), run.size());
+            if (first.machine() == id) {
+                applyToMachine(needed, true);
+            } else if (first.machine() == 0 && first.kind() == EntryKind.DATA) {
+                haltAtRawEntry(id, needed);
+            }
+            if (machines.isDiscarded(id)) {
+                isAnyDiscarded = true;
+            } else if (!machines.isStopped()) {
+                machines.replay(id, end);
+            }
+        }
+        return !isAnyDiscarded && !machines.isStopped();
+    }
+
+    /**
+     * Applies a run of commands, or a timer entry, up to the halt of its state machine.
+     *
+     * @return how many entries were applied or passed over: all, unless the member is stopping
+     */
+    private int applyToMachine(EntryRun run, boolean isReplay) {
+        LogEntry first = run.first();
+        int id = first.machine();
+        machines.used().add(id);
+        HostedMachine<?, ?> machine = machines.get(id);
+        Halt halt = halts.of(id);
+        long end = halt == null ? run.size() : Math.min(run.size(), halt.index() - first.index());
+        int count = 0;
+        try {
+            for (int position = 0; count < end && !machines.isStopped(); count++) {
+                if (machines.skips().isSkipped(first.index() + count)) {
+                    report(first, count, SKIPPED, SkipRegistry.TYPE, isReplay);
+                } else if (machine == null) {
+                    halt = haltAsMissing(id, first.index() + count);
+                    break;
+                } else if (first.kind() == EntryKind.DATA) {
+                    applyCommand(machine, first, count, payloads.of(run, position), isReplay);
+                } else {
+                    machine.applyTimer(first);
+                }
+                position += run.lengthAt(position);
+            }
+        } catch (Exception | Error e) { // Exception, because other JVM languages throw checked exceptions freely
+            halt = haltAfterFailure(id, first.index() + count, e);
+        }
+        if (halt == null || machines.isStopped()) {
+            return count;
+        }
+        if (!isReplay) {
+            reportHalted(run, count, halt);
+        }
+        return run.size();
+    }
+
+    private <C, R> void applyCommand(
+            HostedMachine<C, R> machine, LogEntry first, int offset, ByteBuffer payload, boolean isReplay) {
+        report(first, offset, machine.apply(first.index() + offset, first, payload), machine.type(), isReplay);
+    }
+
+    /** Caches the outcome of the command at an offset from the first of its run, and passes it to a waiting caller. */
+    private <R> void report(
+            LogEntry first, int offset, CommandOutcome<R> outcome, MachineType<?, R> type, boolean isReplay) {
+        long session = first.session();
+        if (session == 0) {
+            return;
+        }
+        long sequence = first.sequence() + offset;
+        byte[] encoded = outcome.encode(type.results()); // also in a replay: a codec that throws halts every member
+        if (isReplay) {
+            machines.results().replace(session, sequence, encoded);
+        } else {
+            machines.results().add(session, sequence, encoded);
+            clients.applied(session, sequence, encoded);
+            resultWaiters.applied(session, sequence, outcome);
+        }
+    }
+
+    /** Tells the callers of a run's commands, from an offset on, that these wait for a halt to end. */
+    private void reportHalted(EntryRun run, int from, Halt halt) {
+        long session = run.first().session();
+        byte[] encoded = halt.encodedOutcome();
+        for (int offset = from; session != 0 && offset < run.size(); offset++) {
+            long sequence = run.first().sequence() + offset;
+            machines.results().add(session, sequence, encoded); // keeps the session's results consecutive
+            clients.applied(session, sequence, encoded);
+            resultWaiters.halted(session, sequence, halt.exception());
+        }
+    }
+
+    /** Halts a state machine that threw. Its partial effects must not be visible, so its instance is discarded. */
+    private Halt haltAfterFailure(int id, long index, Throwable cause) {
+        if (HostedMachine.isFatal(cause)) {
+            machines.invalidate();
+            HostedMachine.rethrowFatal(cause);
+        }
+        String message = "State machine " + machines.nameOf(id) + " failed to apply entry " + index
+                + ", and is halted before it on this member: " + cause;
+        Halt halt = halt(id, index, Halt.Reason.ENTRY, message, cause);
+        machines.discard(id);
+        return halt;
+    }
+
+    private Halt haltAsMissing(int id, long index) {
+        String message = "Entry " + index + " is for " + machines.describeMissing(id, machines.nameOf(id));
+        return halt(id, index, Halt.Reason.ENTRY, message, null);
+    }
+
+    private Halt halt(int id, long index, Halt.Reason reason, String message, @Nullable Throwable cause) {
+        Halt halt = new Halt(id, machines.nameOf(id), index, reason, message, cause);
+        halts.add(halt);
+        return halt;
+    }
+
+    /** Halts a state machine at a raw entry, so that no snapshot compacts entries that the application may need. */
+    private void haltAtRawEntry(int id, EntryRun run) {
+        Halt earlier = halts.of(id);
+        long end = Math.min(run.first().index() + run.size(), earlier == null ? Long.MAX_VALUE : earlier.index());
+        for (long index = run.first().index(); index < end && !ignoresRawEntries(); index++) {
+            if (!machines.skips().isSkipped(index)) {
+                String message = "Entry " + index + " is a raw entry, but this member has state machines. If the"
+                        + " cluster's log is raw, resume this member without state machines. Otherwise resume all"
+                        + " members with RaftOptions.acceptMixedLog (--accept-mixed-log).";
+                halt(id, index, Halt.Reason.RAW_ENTRY, message, null);
+                return;
+            }
+        }
+    }
+
+    /** A catalog proves that the log belongs to state machines, whatever it held at protocol level 1. */
+    private boolean ignoresRawEntries() {
+        return !machines.configuration().machines().isEmpty();
+    }
+
+    /** Applies skip requests and rejection entries, up to the first that makes a state machine catch up. */
+    private boolean applyOperatorEntries(EntryRun run, AppliedState state) {
+        LogEntry first = run.first();
+        machines.used().add(OperatorEntries.MACHINE);
+        List<Halt> ended = List.of();
+        int count = 0;
+        for (int position = 0; count < run.size() && ended.isEmpty(); count++) {
+            ByteBuffer payload = payloads.of(run, position);
+            position += run.lengthAt(position);
+            long target = OperatorEntries.skippedIndex(payload);
+            CommandOutcome<String> outcome = SKIP_DONE;
+            if (machines.skips().isSkipped(first.index() + count)) {
+                outcome = SKIPPED;
+            } else if (target == 0) {
+                outcome = CommandOutcome.notDone(OperatorEntries.reason(payload));
+            } else if (!machines.skips().isSkipped(target)) {
+                ended = skip(target, first.index() + count);
+            }
+            report(first, count, outcome, SkipRegistry.TYPE, false);
+        }
+        advance(run.part(0, count), state);
+        resume(ended);
+        return ended.isEmpty();
+    }
+
+    /** Handles a request to skip an entry, and returns the halts that this ends. */
+    private List<Halt> skip(long target, long requestIndex) {
+        List<Halt> ended = halts.end(halt -> halt.index() == target && halt.reason() != Halt.Reason.SNAPSHOT);
+        if (!ended.isEmpty()) {
+            log.warn("Skipping entry {}, as requested by entry {}.", target, requestIndex);
+            machines.skips().skip(target);
+            // Without a snapshot, a restart with a corrected state machine would apply the entry after all.
+            snapshots.requestOnLoop(requestIndex);
+            return ended;
+        }
+        int owner = machineOf(target);
+        Halt earlier = halts.of(owner);
+        if (owner == 0 || machines.isRetired(owner) || (earlier != null && earlier.index() < target)) {
+            machines.skips().skip(target); // the entry has had no effect on this member
+        } else {
+            haltAsDiverged(owner, target, requestIndex);
+        }
+        return List.of();
+    }
+
+    /** Returns the id of an entry's state machine, 0 if it has none, or -1 if the entry cannot be read. */
+    private int machineOf(long index) {
+        try {
+            List<LogEntry> entries = store.read(index, index, 1);
+            int id = entries.isEmpty() ? -1 : entries.get(0).machine();
+            return id == OperatorEntries.MACHINE ? -1 : id;
+        } catch (IOException e) {
+            return -1; // halting all state machines is safe, and the scrubber reports any corruption
+        }
+    }
+
+    private void haltAsDiverged(int owner, long target, long requestIndex) {
+        String message =
+                "Entry " + target + " was to be skipped on all members, but this member has already applied it."
+                        + " If other members skipped it, this member's state has diverged: replace it with a new member. If all"
+                        + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
+        for (HostedMachine<?, ?> machine : machines.all()) {
+            if ((owner < 0 || machine.id() == owner) && halts.of(machine.id()) == null) {
+                halt(machine.id(), requestIndex, Halt.Reason.ENTRY, message, null);
+            }
+        }
+    }
+
+    private void resume(List<Halt> ended) {
+        ended.forEach(halt -> machines.replay(halt.machine(), halt.index()));
+    }
+}

@@ -1,0 +1,50 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.MachineHaltedException;
+import dev.pando.internal.CommandOutcome;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why one state machine applies no more entries on this member.
+ *
+ * @param machine the state machine's id
+ * @param name its name; empty if this member does not know it
+ * @param index the first entry that it has not applied, or the index of the snapshot that it could not restore
+ * @param cause the exception from the application's code, if there is one
+ */
+record Halt(
+        int machine,
+        String name,
+        long index,
+        Reason reason,
+        String message,
+        @Nullable Throwable cause) {
+    /** The part of the message that is cached with each command that waits for the halt to end. */
+    private static final int MAX_CACHED_CHARS = 500;
+
+    enum Reason {
+        /** The state machine could not apply the entry, or is not registered. */
+        ENTRY,
+        /** The entry is raw, and the cluster has not decided yet that its log belongs to state machines. */
+        RAW_ENTRY,
+        /** The state machine could not restore the snapshot, or is not registered. It has no state to read. */
+        SNAPSHOT
+    }
+
+    /** Returns a new exception, so that each caller can add its own stack trace. */
+    MachineHaltedException exception() {
+        return cause == null
+                ? new MachineHaltedException(message, index)
+                : new MachineHaltedException(message, index, cause);
+    }
+
+    /** Returns the outcome of the commands that wait for this halt to end. */
+    byte[] encodedOutcome() {
+        return CommandOutcome.encodeHalted(index, message.substring(0, Math.min(message.length(), MAX_CACHED_CHARS)));
+    }
+
+    /** Returns whether the state machine can serve a read that must see this index. */
+    boolean allowsReadAt(long readIndex) {
+        return reason != Reason.SNAPSHOT && readIndex < index;
+    }
+}

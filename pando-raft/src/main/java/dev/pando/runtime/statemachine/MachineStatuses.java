@@ -1,0 +1,57 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.MachinesStatus;
+import dev.pando.RegisteredMachine;
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.ProtocolLevel;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Builds the status of a member's state machines. */
+final class MachineStatuses {
+    private MachineStatuses() {}
+
+    /**
+     * Combines what the member has registered, what the catalog lists and what is halted.
+     *
+     * @param halts sorted by index
+     * @param configuration the configuration that the state machines applied last
+     */
+    static MachinesStatus of(
+            long appliedIndex,
+            List<Halt> halts,
+            List<RegisteredMachine<?, ?>> registered,
+            Configuration configuration) {
+        Map<String, MachinesStatus.MachineStatus> byName = new TreeMap<>();
+        String unlisted = configuration.level() < ProtocolLevel.MACHINE_CATALOG ? "running" : "pending";
+        for (RegisteredMachine<?, ?> machine : registered) {
+            put(byName, machine.type().name(), machine.type().kind(), unlisted);
+        }
+        for (CatalogEntry entry : configuration.machines()) {
+            boolean isRegistered = byName.containsKey(entry.name());
+            put(
+                    byName,
+                    entry.name(),
+                    entry.kind(),
+                    entry.isRetired() ? "retired" : isRegistered ? "running" : "pending");
+        }
+        for (Halt halt : halts) {
+            String name = halt.name().isEmpty() ? "#" + halt.machine() : halt.name();
+            MachinesStatus.MachineStatus known = byName.get(name);
+            String kind = known == null ? "" : known.kind();
+            byName.put(name, new MachinesStatus.MachineStatus(name, kind, "halted", halt.index(), halt.message()));
+        }
+        List<MachinesStatus.MachineStatus> details = List.copyOf(byName.values());
+        if (halts.isEmpty()) {
+            return new MachinesStatus(appliedIndex, 0, "", details);
+        }
+        Halt first = halts.get(0);
+        return new MachinesStatus(Math.min(appliedIndex, first.index() - 1), first.index(), first.message(), details);
+    }
+
+    private static void put(Map<String, MachinesStatus.MachineStatus> byName, String name, String kind, String state) {
+        byName.put(name, new MachinesStatus.MachineStatus(name, kind, state, 0, ""));
+    }
+}

@@ -1,0 +1,72 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.StateMachine;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.catalog.CommandValidator;
+import dev.pando.runtime.context.NodeContext;
+import java.util.Map;
+
+/**
+ * Makes replicated time advance in the log while a state machine has a deadline. The leader appends a timer entry (a
+ * {@code NOOP} that names the state machine) when the deadline is reached. Until then it appends a plain {@code NOOP}
+ * now and then, because the next leader continues from the time of the last entry. Without a deadline it appends
+ * nothing. Runs on the node's event loop.
+ */
+public final class TimerScheduler {
+    /** A leader change delays a deadline by at most this fraction of the remaining time, apart from the election. */
+    private static final int CHECKPOINT_DIVISOR = 50;
+
+    private static final long MAX_CHECKPOINT_INTERVAL_MS = 60_000;
+
+    private final NodeContext node;
+    private final StateMachineRunner runner;
+    private final CommandValidator validator;
+
+    /** The index and term of this member's last timer entry. The deadlines are stale until it is applied. */
+    private long timerIndex;
+
+    private long timerTerm;
+
+    public TimerScheduler(NodeContext node, StateMachineRunner runner, CommandValidator validator) {
+        this.node = node;
+        this.runner = runner;
+        this.validator = validator;
+    }
+
+    public void tick() {
+        if (!node.isLeader() || !node.hasAppliedOwnTerm() || node.core().transferTarget() != null) {
+            return;
+        }
+        boolean isTimerPending = timerTerm == node.term() && runner.appliedIndex() < timerIndex;
+        long nowMs = node.core().replicatedTimeMs();
+        long earliestMs = StateMachine.NO_DEADLINE;
+        for (Map.Entry<Integer, Long> deadline : runner.deadlines().entrySet()) {
+            if (deadline.getValue() > nowMs) {
+                earliestMs = Math.min(earliestMs, deadline.getValue());
+            } else if (!isTimerPending) {
+                fire(deadline.getKey());
+            }
+        }
+        if (earliestMs != StateMachine.NO_DEADLINE
+                && nowMs - node.core().lastTimeMs() >= checkpointIntervalMs(earliestMs - nowMs)) {
+            node.propose(Proposal.noop());
+        }
+    }
+
+    private void fire(int machine) {
+        if (node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG && validator.acceptTimer(machine)) {
+            long index = node.propose(new Proposal(EntryKind.NOOP, 0, 0, machine, new byte[0]));
+            if (index != 0) {
+                timerIndex = index;
+                timerTerm = node.term();
+            }
+        }
+    }
+
+    private long checkpointIntervalMs(long remainingMs) {
+        long proportional = Math.min(MAX_CHECKPOINT_INTERVAL_MS, remainingMs / CHECKPOINT_DIVISOR);
+        return Math.max(node.config().electionTimeoutMs() / 4, proportional);
+    }
+}
