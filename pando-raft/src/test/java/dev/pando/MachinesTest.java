@@ -91,7 +91,12 @@ final class MachinesTest {
             assertThat(next).failsWithin(Duration.ofSeconds(30));
             index = halted.index();
             assertThat(member.status().machines())
-                    .contains(new MachinesStatus(index - 1, index, String.valueOf(halted.getMessage())));
+                    .contains(new MachinesStatus(
+                            index - 1,
+                            index,
+                            halted.getMessage(),
+                            List.of(new MachinesStatus.MachineStatus(
+                                    "words", "", "halted", index, halted.getMessage()))));
             assertThat(machine.read("tree", Consistency.LOCAL)).isEqualTo(1);
             assertThatExceptionOfType(MachineHaltedException.class)
                     .isThrownBy(() -> machine.read("tree"))
@@ -253,14 +258,10 @@ final class MachinesTest {
         try (Member member = options("a").start(":0")) {
             member.machine(WordCount.TYPE).submit("tree");
         }
-        try (Member member = Raft.options().dataDir(dir.resolve("a")).resume(":0")) {
-            assertThat(member.closed())
-                    .failsWithin(Duration.ofSeconds(30))
-                    .withThrowableThat()
-                    .havingCause()
-                    .isInstanceOf(InvalidDataException.class)
-                    .withMessageContaining("Register the cluster's state machines");
-        }
+        assertThatExceptionOfType(InvalidDataException.class)
+                .isThrownBy(() -> Raft.options().dataDir(dir.resolve("a")).resume(":0"))
+                .withMessageEndingWith(
+                        "The cluster has state machine 'words', which this member lacks. Register it with RaftOptions.machine.");
     }
 
     @Test

@@ -7,6 +7,8 @@ import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.Raft;
 import dev.pando.StateMachine;
+import dev.pando.internal.CommandOutcome;
+import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -119,19 +121,32 @@ final class CommandResultsTest {
     }
 
     @Test
-    void whereMachinesHaveStoppedNothingMoreIsTaken() {
+    void aHaltIsTheOutcomeOfEachCommandFromTheFailedOneOn() {
         long opened = open();
-        List<Packet> answers = ask(follower(), commands(opened, 1, 1L, FAILS, 1L));
-        assertThat(answers).hasSize(2);
-        assertThat(outcomes(answers.subList(0, 1))).containsExactly(new byte[] {0, 1});
-        assertThat(answers.get(1)).isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> {
+        List<byte[]> outcomes = outcomes(ask(follower(), commands(opened, 1, 1L, FAILS, 1L)));
+        assertThat(outcomes).hasSize(3).first().isEqualTo(new byte[] {0, 1});
+        assertThat(outcomes.subList(1, 3)).allSatisfy(outcome -> assertThat(CommandOutcome.haltIn(outcome))
+                .hasMessageContainingAll("machine filler", "It can't."));
+    }
+
+    @Test
+    void aClientAtLevelOneGetsAHaltAsARejectionAndABadCommandAsRejected() {
+        long opened = open();
+        Packet.Append append = commands(opened, 1, 1L, 1L, FAILS, 1L);
+        append.payloads().set(1, new byte[3]);
+        Hello old = new Hello(1, 1, SimulatedCluster.member(follower()).status().cluster(), null, null, 0, 0, 0);
+        ask(cluster.leader(), append);
+        Asker asker = Asker.asks(cluster.machine(), old, follower(), append);
+        cluster.runFor(1_000);
+
+        List<Packet> results = asker.answers().stream()
+                .filter(Packet.CommandResults.class::isInstance)
+                .toList();
+        assertThat(outcomes(results)).extracting(outcome -> outcome[0]).containsExactly((byte) 0, (byte) 1);
+        assertThat(asker.answers()).last().isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> {
             assertThat(refused.refusal().code()).isEqualTo(Packet.Refusal.Code.HALTED);
             assertThat(refused.refusal().detail()).contains("machine filler", "It can't.");
         });
-        long last = SimulatedCluster.member(cluster.leader()).status().commitIndex();
-        assertThat(ask(follower(), commands(opened, 4, 1L))).singleElement().isInstanceOf(Packet.AppendRefused.class);
-        assertThat(SimulatedCluster.member(cluster.leader()).status().commitIndex())
-                .isEqualTo(last);
     }
 
     @Test

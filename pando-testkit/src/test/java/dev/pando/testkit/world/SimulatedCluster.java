@@ -15,6 +15,7 @@ import dev.pando.core.Role;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
@@ -33,9 +34,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** A world whose machines do nothing but run members, for tests that say themselves what happens. */
 final class SimulatedCluster implements Machine.Owner {
@@ -166,6 +169,45 @@ final class SimulatedCluster implements Machine.Owner {
         core(machine).step(new Event.Reconfigure(0, Reconfiguration.of(changes)));
     }
 
+    /** Appends an entry on the leader without any check, as a release at protocol level 1 could. */
+    void appendUnchecked(int stateMachine, byte[] payload) {
+        core(leader()).step(new Event.Propose(0, new Proposal(EntryKind.DATA, 0, 0, stateMachine, payload)));
+        runFor(1_000);
+    }
+
+    /** Kills the member and resumes it with changed options. */
+    void restart(Machine machine, UnaryOperator<RaftOptions> options) {
+        machine.kill();
+        machine.tune(options);
+        up(machine, MemberBootstrap.Intent.RESUME);
+    }
+
+    /** Starts members with changed options: the first bootstraps the cluster, and the others join it. */
+    List<Machine> grow(int members, int level, UnaryOperator<RaftOptions> options) {
+        List<Machine> started = new ArrayList<>();
+        for (int i = 0; i < members; i++) {
+            Machine machine = machine();
+            machine.setHighestLevel(level);
+            machine.tune(options);
+            started.add(machine);
+            if (i == 0) {
+                up(machine, MemberBootstrap.Intent.START);
+            } else {
+                up(machine, MemberBootstrap.Intent.JOIN, started.get(0));
+            }
+        }
+        return started;
+    }
+
+    /** Lets time pass until the future has failed, and returns its exception. */
+    Throwable failureOf(CompletableFuture<?> future) {
+        Throwable failure = await(future.handle((value, thrown) -> thrown));
+        if (failure == null) {
+            throw new AssertionError("Expected a failure, but the result is " + future.join() + ".");
+        }
+        return failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
+    }
+
     /** Replicated time as the rules of the member on the machine have it, in milliseconds. */
     long replicatedTimeMs(Machine machine) {
         return core(machine).replicatedTimeMs();
@@ -229,22 +271,8 @@ final class SimulatedCluster implements Machine.Owner {
 
     /** As {@link #of}, and its members support only this protocol level until a test changes that. */
     static SimulatedCluster atLevel(int level, int members, long seed) {
-        return atLevel(level, members, seed, Raft.options());
-    }
-
-    static SimulatedCluster atLevel(int level, int members, long seed, RaftOptions options) {
-        SimulatedCluster cluster =
-                new SimulatedCluster(new World(seed, options, CoreOptions.DEFAULT, MemoryOptions.defaults()));
-        for (int i = 0; i < members; i++) {
-            Machine machine = cluster.machine();
-            machine.setHighestLevel(level);
-            if (i == 0) {
-                cluster.up(machine, MemberBootstrap.Intent.START);
-            } else {
-                cluster.up(
-                        machine, MemberBootstrap.Intent.JOIN, cluster.machines().get(0));
-            }
-        }
+        SimulatedCluster cluster = new SimulatedCluster(seed);
+        cluster.grow(members, level, options -> options);
         return cluster;
     }
 

@@ -268,6 +268,7 @@ final class UpgradeTest {
                 refusals.add(Objects.requireNonNull(cause));
             }
         });
+        joiner.setHighestLevel(OLDER);
         assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of(first.address())))
                 .isNull();
         cluster.runFor(10_000);

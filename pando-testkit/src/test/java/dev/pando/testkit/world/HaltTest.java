@@ -1,0 +1,241 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.B;
+import static dev.pando.testkit.world.JournalMachine.read;
+import static dev.pando.testkit.world.JournalMachine.registering;
+import static dev.pando.testkit.world.JournalMachine.states;
+import static dev.pando.testkit.world.JournalMachine.status;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.JournalMachine.type;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.CommandContext;
+import dev.pando.Consistency;
+import dev.pando.MachineHaltedException;
+import dev.pando.MachineType;
+import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.transport.Packet;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A state machine that fails halts alone, and resumes when its entry is skipped. */
+final class HaltTest {
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+
+    /** The calls to state machine B, the healthy one, on all members. */
+    private final List<String> callsOfB = new ArrayList<>();
+
+    private boolean isSnapshotDue;
+
+    private final UnaryOperator<RaftOptions> options = options -> registering(List.of(A))
+            .apply(options)
+            .machine(B, () -> new JournalMachine(callsOfB))
+            .segmentBytes(8192)
+            .compaction(situation -> isSnapshotDue);
+
+    private final List<Machine> all = cluster.grow(3, 2, options);
+    private final Machine first = all.get(0);
+    private final Machine second = all.get(1);
+    private final Machine third = all.get(2);
+
+    private long poison() {
+        long index = ((MachineHaltedException) cluster.failureOf(submit(second, A, "!"))).index();
+        cluster.runFor(500);
+        return index;
+    }
+
+    private void snapshotAll() {
+        isSnapshotDue = true;
+        cluster.runFor(3_000);
+        isSnapshotDue = false;
+    }
+
+    private void assertEverywhere(MachineType<String, String> type, String text) {
+        all.forEach(machine -> assertThat(cluster.await(read(machine, type))).isEqualTo(text));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theOthersKeepServingAndSeeNothingTwice(boolean hasSnapshot) {
+        cluster.await(submit(second, A, "1"));
+        cluster.await(submit(second, B, "x"));
+        if (hasSnapshot) {
+            snapshotAll();
+        }
+        cluster.await(submit(second, A, "2"));
+
+        CompletableFuture<String> before = submit(second, B, "y");
+        CompletableFuture<String> failing = submit(second, A, "!");
+        CompletableFuture<String> behind = submit(second, A, "3");
+        CompletableFuture<String> after = submit(second, B, "z");
+
+        assertThat(cluster.await(before)).isEqualTo("xy");
+        assertThat(cluster.await(after)).isEqualTo("xyz");
+        MachineHaltedException halted = (MachineHaltedException) cluster.failureOf(failing);
+        assertThat(halted).hasMessageEndingWith("java.lang.StackOverflowError");
+        assertThat(cluster.failureOf(behind)).hasMessage(halted.getMessage());
+        assertEverywhere(B, "xyz");
+        assertThat(cluster.failureOf(read(third, A))).isInstanceOf(MachineHaltedException.class);
+        assertThat(cluster.await(member(third).machine(A).readAsync("", Consistency.LOCAL)))
+                .isEqualTo("12");
+        assertThat(states(first)).containsExactly("a halted", "b running");
+
+        cluster.await(member(third).skipAsync(halted.index()));
+
+        assertThat(states(third)).containsExactly("a running", "b running");
+        assertEverywhere(A, "123");
+        assertThat(callsOfB).containsExactlyInAnyOrder("x", "x", "x", "y", "y", "y", "z", "z", "z");
+    }
+
+    @Test
+    void aCommandThatWaitedBehindTheHaltMayHaltTheStateMachineAgain() {
+        long firstIndex = poison();
+        cluster.failureOf(submit(first, A, "1"));
+        cluster.failureOf(submit(first, A, "!"));
+        cluster.failureOf(submit(first, A, "2"));
+
+        cluster.await(member(first).skipAsync(firstIndex));
+        cluster.runFor(500);
+        long secondIndex = status(first).haltedIndex();
+        assertThat(secondIndex).isGreaterThan(firstIndex);
+        assertThat(cluster.await(submit(first, B, "x"))).isEqualTo("x");
+        cluster.await(member(first).skipAsync(secondIndex));
+
+        assertEverywhere(A, "12");
+    }
+
+    @Test
+    void eachOfTwoHaltedStateMachinesCanBeSkippedOnItsOwn() {
+        poison();
+        long ofB = ((MachineHaltedException) cluster.failureOf(submit(second, B, "!"))).index();
+        cluster.runFor(500);
+
+        cluster.await(member(second).skipAsync(ofB));
+
+        assertThat(states(second)).containsExactly("a halted", "b running");
+    }
+
+    @Test
+    void aMemberThatWasDownPassesTheHaltsAndTheirSkipsByItself() {
+        third.kill();
+        for (String text : List.of("1", "2")) {
+            long index = poison();
+            cluster.failureOf(submit(first, A, text));
+            cluster.await(member(first).skipAsync(index));
+        }
+
+        cluster.up(third, MemberBootstrap.Intent.RESUME);
+
+        assertEverywhere(A, "12");
+    }
+
+    @Test
+    void aSkippedCommandStaysSkippedWhenTheStateMachineIsCorrected() {
+        cluster.await(member(second).skipAsync(poison()));
+        cluster.runFor(2_000);
+
+        cluster.restart(third, options -> registering(List.of(B)).apply(options).machine(A, HaltTest::tolerant));
+
+        assertThat(cluster.await(submit(third, A, "1"))).isEqualTo("1");
+    }
+
+    private static StateMachine<String, String> tolerant() {
+        JournalMachine journal = new JournalMachine(new ArrayList<>());
+        return new StateMachine<>() {
+            @Override
+            public String apply(CommandContext context, String command) {
+                return journal.apply(context, command.replace('!', '?'));
+            }
+
+            @Override
+            public String query(String query) {
+                return journal.query(query);
+            }
+
+            @Override
+            public void snapshot(OutputStream out) throws IOException {
+                journal.snapshot(out);
+            }
+
+            @Override
+            public void restore(InputStream in) throws IOException {
+                journal.restore(in);
+            }
+        };
+    }
+
+    @Test
+    void aMemberThatAppliedASkippedCommandHaltsOnlyThatStateMachine() {
+        cluster.restart(third, options -> registering(List.of(B)).apply(options).machine(A, HaltTest::tolerant));
+
+        cluster.await(member(second).skipAsync(poison()));
+
+        assertThat(cluster.await(submit(third, B, "x"))).isEqualTo("x");
+        assertThat(states(third)).containsExactly("a halted", "b running");
+        assertThat(status(third).trouble()).contains("has already applied it");
+    }
+
+    @Test
+    void aStateMachineThatCannotRestoreItsSnapshotHaltsAlone() {
+        cluster.await(submit(first, A, "1"));
+        cluster.await(submit(first, B, "x"));
+        snapshotAll();
+        List<String> failing = List.of(); // restore() cannot record its call
+
+        cluster.restart(
+                third, options -> registering(List.of(B)).apply(options).machine(A, () -> new JournalMachine(failing)));
+
+        assertThat(cluster.await(submit(third, B, "y"))).isEqualTo("xy");
+        assertThat(cluster.failureOf(member(third).machine(A).readAsync("", Consistency.LOCAL)))
+                .isInstanceOf(MachineHaltedException.class)
+                .hasMessageContaining("failed to restore the snapshot");
+        assertThatThrownBy(() -> member(third).skipAsync(status(third).haltedIndex()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("a snapshot covers it");
+    }
+
+    @Test
+    void retiringAHaltedStateMachineEndsItsHalt() {
+        poison();
+
+        cluster.await(member(third).retireAsync("a"));
+        cluster.runFor(500);
+
+        all.forEach(machine -> assertThat(states(machine)).containsExactly("a retired", "b running"));
+        assertThat(status(first).haltedIndex()).isZero();
+    }
+
+    @Test
+    void aClientSkipsThroughAnyMemberAndMayRetry() {
+        long index = poison();
+        Asker wrong = Asker.asks(cluster.machine(), third, new Packet.Skip(1, index - 1));
+        Asker right = Asker.asks(cluster.machine(), third, new Packet.Skip(2, index));
+        cluster.runFor(1_000);
+        Asker retry = Asker.asks(cluster.machine(), first, new Packet.Skip(3, index));
+        cluster.runFor(1_000);
+
+        assertThat(wrong.answers())
+                .containsExactly(new Packet.Refused(
+                        1,
+                        new Packet.Refusal(
+                                Packet.Refusal.Code.INVALID,
+                                null,
+                                "this member's state machines are halted at " + index + ".")));
+        assertThat(right.answers()).containsExactly(new Packet.Done(2));
+        assertThat(retry.answers()).containsExactly(new Packet.Done(3));
+        assertEverywhere(A, "");
+    }
+}
