@@ -20,6 +20,10 @@
       <artifactId>pando</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-testkit</artifactId>
       <scope>test</scope>

@@ -2,6 +2,7 @@
 module dev.pando.recipes {
     requires static transitive org.jspecify;
     requires transitive dev.pando;
+    requires org.slf4j;
 
     exports dev.pando.recipes;
 }

@@ -2,20 +2,20 @@ package dev.pando.recipes;
 
 import dev.pando.ClosedException;
 import dev.pando.Consistency;
-import dev.pando.RaftException;
+import dev.pando.EntryTooLargeException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A candidate in a {@link LeaderElection}. The candidate tries to acquire the election's lock and renews it after each
- * third of the lease. It considers itself deposed once 80% of the lease has passed since it sent the last successful
- * renewal.
+ * third of the lease, and at least once a minute. It considers itself deposed once 80% of the lease has passed since it
+ * sent the last successful renewal.
  *
  * <p>Leases are measured in replicated time ({@link dev.pando.CommandContext#timeMs}), which advances in steps. It runs
  * ahead of real time by at most one step, which is at most 5% of the lease if the lease is no shorter than the members'
@@ -26,24 +26,48 @@ import org.jspecify.annotations.Nullable;
  * <p>The candidacy ends automatically when its member stops. This class is thread-safe.
  */
 public final class Candidacy implements AutoCloseable {
+    /**
+     * The longest lease that an attempt asks for; the winner extends it before it leads. An attempt with an unknown
+     * outcome cannot be released, because its token is unknown and other candidates may use the same label. This limits
+     * how long such an attempt blocks the election.
+     */
+    private static final long MAX_ATTEMPT_LEASE_MS = 10_000;
+
+    /** Longer leases are timed as this one (73 years), so that sums of times cannot overflow. */
+    private static final long MAX_LEASE_NANOS = Long.MAX_VALUE / 4;
+
+    private static final long MAX_RENEWAL_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MAX_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final ReplicatedLock locks;
     private final String election;
     private final String candidate;
     private final long leaseMs;
     private final long leaseNanos;
+    private final long renewalIntervalNanos;
+
+    /** How often a waiting candidate checks whether the lock is free. */
+    private final long pollIntervalNanos;
+
     private final ElectionListener listener;
-    private final Executor executor;
+    private final ListenerQueue calls;
+    private final LockClaims claims;
+    private final CandidacyShutdown shutdown;
     private final CandidacyTimer timer;
 
-    /** Guards checking and extending the lease, so that a lease once reported as expired is never reported as valid. */
+    /**
+     * Guards writes to the next three fields. A lease once reported as expired is therefore never reported as valid,
+     * and the listener's calls are queued in the order of the changes.
+     */
     private final Object lock = new Object();
 
-    // Written only on the timer thread, except for isClosed.
     private volatile @Nullable Lead lead;
+    private volatile boolean isClosed;
+    private CompletableFuture<Void> lastCall = CompletableFuture.completedFuture(null);
+
     private volatile @Nullable Throwable trouble;
 
-    /** Whether an attempt to acquire the lock is in flight. */
-    private boolean isAttempting;
+    // Used only on the timer thread.
 
     /**
      * Whether the last request failed or was too slow. Acquiring the lock in this state could block other candidates
@@ -51,14 +75,20 @@ public final class Candidacy implements AutoCloseable {
      */
     private boolean isInDoubt;
 
-    private volatile boolean isClosed;
+    /** When to attempt even if reads show a holder. Below protocol level 2, only a command expires a lease. */
+    private long nextAttemptNanos;
 
     /**
      * One period of leadership.
      *
      * @param untilNanos when the period expires unless it is renewed, on the timer's clock
      */
-    private record Lead(long token, long untilNanos) {}
+    private record Lead(LockClaims.Claim claim, long token, long untilNanos) {}
+
+    /** Receives either a response or a failure. */
+    private interface ResponseHandler<T> {
+        void handle(@Nullable T response, @Nullable Throwable failure);
+    }
 
     Candidacy(
             ReplicatedLock locks,
@@ -70,14 +100,27 @@ public final class Candidacy implements AutoCloseable {
         this.election = attempt.name();
         this.candidate = attempt.owner();
         this.leaseMs = attempt.leaseMs();
-        this.leaseNanos = leaseMs > Long.MAX_VALUE / 1_000_000 ? Long.MAX_VALUE / 2 : leaseMs * 1_000_000;
+        this.leaseNanos = Math.min(TimeUnit.MILLISECONDS.toNanos(leaseMs), MAX_LEASE_NANOS);
+        this.renewalIntervalNanos = Math.min(leaseNanos / 3, MAX_RENEWAL_INTERVAL_NANOS);
+        this.pollIntervalNanos = Math.min(leaseNanos / 3, MAX_POLL_INTERVAL_NANOS);
         this.listener = listener;
-        this.executor = executor;
         this.timer = timer;
+        this.nextAttemptNanos = timer.nanoTime();
+        this.calls = new ListenerQueue("the listener of election '" + election + "'", executor, e -> trouble = e);
+        this.claims = new LockClaims(locks, election, leaseNanos, timer, e -> trouble = e);
+        this.shutdown = new CandidacyShutdown(election, calls, claims, timer, e -> trouble = e);
     }
 
+    /** Sends the first attempt on the caller's thread, so that names that are too long fail the call. */
     void begin() {
-        timer.after(0, this::campaign);
+        CompletableFuture<LockAttempt> first = attempt();
+        try {
+            first.getNow(null);
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof EntryTooLargeException tooLarge) {
+                throw tooLarge; // the candidacy ends when the timer thread handles this failure
+            }
+        }
     }
 
     /** Returns whether this candidate is the leader now. Returns false before another candidate can be elected. */
@@ -89,32 +132,58 @@ public final class Candidacy implements AutoCloseable {
     public OptionalLong token() {
         synchronized (lock) {
             Lead current = lead;
-            return isClosed || current == null || hasEnded(current)
-                    ? OptionalLong.empty()
-                    : OptionalLong.of(current.token);
+            return current == null || hasEnded(current) ? OptionalLong.empty() : OptionalLong.of(current.token);
         }
     }
 
-    /** Returns the error of the last request, or empty if it succeeded. The candidate retries automatically. */
+    /**
+     * Returns the error of the last request or listener call, or empty if it succeeded. The candidate retries requests
+     * automatically.
+     */
     public Optional<Throwable> trouble() {
         return Optional.ofNullable(trouble);
     }
 
     /**
-     * Withdraws the candidacy. A leader is deposed, and releases the lock once its listener has been notified; if the
-     * cluster is reachable, the next candidate is then elected without waiting for the lease to expire. This method
-     * returns immediately and is idempotent.
+     * Withdraws the candidacy and releases its lock before returning, so that the next leader need not wait for the
+     * lease to expire. This method is idempotent. It works on an interrupted thread, and preserves the interrupt status.
+     *
+     * <p>A leader first waits up to 10 s for {@link ElectionListener#deposed} to return. If the listener itself calls
+     * this method, the lock is released at once, and {@code deposed} follows the current call.
+     *
+     * <p>This method then waits up to 5 s for the cluster. If the release is not confirmed by then, {@link #trouble}
+     * says so, and the release continues while the member or client is open. A lock acquired by an attempt with an
+     * unknown outcome cannot be released, but expires within 10 s.
+     *
+     * @throws IllegalStateException if this method would have to wait on one of Pando's own threads. The candidacy still
+     *     ends, as with {@link #closeAsync}
      */
     @Override
     public void close() {
-        isClosed = true;
-        timer.after(0, this::end);
+        withdraw();
+        shutdown.await();
     }
 
-    private void end() {
-        depose();
-        if (!isAttempting) {
-            timer.end();
+    /** Asynchronous form of {@link #close}. Cancelling the future does not stop the release. */
+    public CompletableFuture<Void> closeAsync() {
+        withdraw();
+        return shutdown.whenReleased();
+    }
+
+    private void withdraw() {
+        ListenerQueue.Call deposed;
+        CompletableFuture<Void> last;
+        synchronized (lock) {
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
+            deposed = stepDown();
+            last = lastCall;
+        }
+        shutdown.begin(last);
+        if (deposed != null) {
+            calls.dispatch(deposed);
         }
     }
 
@@ -122,98 +191,124 @@ public final class Candidacy implements AutoCloseable {
         return timer.nanoTime() - current.untilNanos >= 0;
     }
 
+    /** Handles a request's response on the timer thread, unless the candidacy has ended by then. */
+    private <T> void onResponse(CompletableFuture<T> request, ResponseHandler<T> handler) {
+        shutdown.onRequest(request);
+        CompletableFuture<?> unused = request.whenComplete((response, failure) -> timer.after(0, () -> {
+            Throwable cause = failure == null ? null : Calls.cause(failure);
+            if (isClosed) {
+                return;
+            }
+            if (cause instanceof ClosedException || cause instanceof EntryTooLargeException) {
+                trouble = cause; // no retry can succeed
+                withdraw();
+            } else {
+                handler.handle(response, cause);
+            }
+        }));
+    }
+
+    private <T> void send(Supplier<CompletableFuture<T>> request, ResponseHandler<T> handler) {
+        onResponse(Calls.start(request), handler);
+    }
+
+    private void recordOutcome(@Nullable Throwable failure) {
+        trouble = failure;
+        isInDoubt = failure != null;
+    }
+
     private void campaign() {
         if (isClosed) {
             return;
         }
-        if (isInDoubt) {
+        if (isInDoubt || !isAttemptDue()) {
             probe();
-            return;
+        } else {
+            CompletableFuture<?> unused = attempt();
         }
-        long begin = timer.nanoTime();
-        isAttempting = true;
-        send(() -> locks.tryLockAsync(election, candidate, leaseMs))
-                .whenComplete((attempt, failure) -> timer.after(0, () -> onAttempted(begin, attempt, failure)));
     }
 
-    /** Probes the cluster with a read, which has no side effects, until one completes in time. */
+    private boolean isAttemptDue() {
+        return timer.nanoTime() - nextAttemptNanos >= 0;
+    }
+
+    /** Reads the lock's holder, which has no side effects, and attempts only if the read completes in time. */
     private void probe() {
         long begin = timer.nanoTime();
-        send(() -> locks.holderAsync(election, Consistency.LINEARIZABLE))
-                .whenComplete((holder, failure) -> timer.after(0, () -> onProbed(begin, failure)));
+        send(() -> locks.holderAsync(election, Consistency.LINEARIZABLE), (holder, failure) -> {
+            recordOutcome(failure);
+            isInDoubt |= timer.nanoTime() - begin > leaseNanos / 3;
+            if (!isInDoubt && holder != null && (holder.isEmpty() || isAttemptDue())) {
+                CompletableFuture<?> unused = attempt();
+            } else {
+                timer.after(pollIntervalNanos, this::campaign);
+            }
+        });
     }
 
-    private void onProbed(long begin, @Nullable Throwable failure) {
-        if (hasEndedWith(failure)) {
+    private CompletableFuture<LockAttempt> attempt() {
+        LockClaims.Claim claim = claims.open();
+        if (claim == null) {
+            return CompletableFuture.failedFuture(new ClosedException("The candidacy is closed."));
+        }
+        long begin = timer.nanoTime();
+        CompletableFuture<LockAttempt> request =
+                Calls.start(() -> locks.tryLockAsync(election, candidate, Math.min(leaseMs, MAX_ATTEMPT_LEASE_MS)));
+        CompletableFuture<?> unused = request.whenComplete((attempt, failure) -> claim.onResponse(attempt));
+        onResponse(request, (attempt, failure) -> {
+            recordOutcome(failure);
+            if (attempt == null || !attempt.acquired()) {
+                tryAgainLater(claim);
+            } else if (leaseMs > MAX_ATTEMPT_LEASE_MS) {
+                extend(claim, attempt.holder().token());
+            } else {
+                takeLead(leadSince(begin, claim, attempt.holder().token()));
+            }
+        });
+        return request;
+    }
+
+    /** Extends a newly acquired lock to the whole lease. */
+    private void extend(LockClaims.Claim claim, long token) {
+        long begin = timer.nanoTime();
+        send(() -> locks.renewAsync(election, token, leaseMs), (isHeld, failure) -> {
+            recordOutcome(failure);
+            if (isHeld != null && isHeld) {
+                takeLead(leadSince(begin, claim, token));
+            } else {
+                tryAgainLater(claim);
+            }
+        });
+    }
+
+    private void tryAgainLater(LockClaims.Claim claim) {
+        claim.release();
+        nextAttemptNanos = timer.nanoTime() + renewalIntervalNanos;
+        timer.after(pollIntervalNanos, this::campaign);
+    }
+
+    private void takeLead(Lead won) {
+        if (hasEnded(won)) {
+            isInDoubt = true; // the response arrived too late
+            tryAgainLater(won.claim);
             return;
         }
-        isInDoubt = failure != null || timer.nanoTime() - begin > leaseNanos / 3;
-        if (isInDoubt) {
-            trouble = failure == null ? trouble : cause(failure);
-            timer.after(leaseNanos / 3, this::campaign);
-        } else {
-            campaign();
-        }
-    }
-
-    /** Ends the candidacy if the failure shows that the member has stopped. Returns whether it has ended. */
-    private boolean hasEndedWith(@Nullable Throwable failure) {
-        if (failure != null && cause(failure) instanceof ClosedException closed) {
-            trouble = closed;
-            isClosed = true;
-            end();
-        }
-        return isClosed;
-    }
-
-    private static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
-    private void giveBack(@Nullable LockAttempt attempt) {
-        if (attempt != null && attempt.acquired()) {
-            unlock(attempt.holder().token());
-        }
-    }
-
-    /** Sends a request, turning an immediate exception (from a stopped member) into a failed future. */
-    private static <T> CompletableFuture<T> send(Supplier<CompletableFuture<T>> request) {
-        try {
-            return request.get();
-        } catch (RaftException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private void onAttempted(long begin, @Nullable LockAttempt attempt, @Nullable Throwable failure) {
-        isAttempting = false;
-        if (isClosed) {
-            giveBack(attempt);
-            end();
-            return;
-        }
-        if (hasEndedWith(failure)) {
-            return;
-        }
-        trouble = failure == null ? null : cause(failure);
-        isInDoubt = failure != null;
-        if (attempt != null && attempt.acquired()) {
-            Lead won = leadSince(begin, attempt.holder().token());
-            if (!hasEnded(won)) {
-                lead = won;
-                timer.after(won.untilNanos - timer.nanoTime(), () -> endIfOver(won.token));
-                timer.after(leaseNanos / 3, () -> renew(won.token));
-                notifyListener(() -> listener.elected(won.token), () -> {});
+        ListenerQueue.Call elected;
+        synchronized (lock) {
+            if (isClosed) {
                 return;
             }
-            isInDoubt = true; // the response arrived too late
-            giveBack(attempt);
+            lead = won;
+            elected = calls.add(() -> listener.elected(won.token));
+            lastCall = elected.done();
         }
-        timer.after(leaseNanos / 3, this::campaign);
+        timer.after(won.untilNanos - timer.nanoTime(), () -> endIfOver(won.token));
+        timer.after(renewalIntervalNanos, () -> renew(won.claim, won.token));
+        calls.dispatch(elected);
     }
 
-    private Lead leadSince(long begin, long token) {
-        return new Lead(token, begin + leaseNanos / 10 * 8);
+    private Lead leadSince(long begin, LockClaims.Claim claim, long token) {
+        return new Lead(claim, token, begin + leaseNanos / 10 * 8);
     }
 
     private boolean leadsUnder(long token) {
@@ -221,29 +316,25 @@ public final class Candidacy implements AutoCloseable {
         return current != null && current.token == token;
     }
 
-    private void renew(long token) {
-        if (!leadsUnder(token)) {
-            return;
+    private void renew(LockClaims.Claim claim, long token) {
+        if (leadsUnder(token)) {
+            Lead longer = leadSince(timer.nanoTime(), claim, token);
+            send(() -> locks.renewAsync(election, token, leaseMs), (held, failure) -> onRenewed(longer, held, failure));
         }
-        long begin = timer.nanoTime();
-        send(() -> locks.renewAsync(election, token, leaseMs))
-                .whenComplete((held, failure) -> timer.after(0, () -> renewed(token, begin, held, failure)));
     }
 
-    private void renewed(long token, long begin, @Nullable Boolean isHeld, @Nullable Throwable failure) {
-        if (!leadsUnder(token) || hasEndedWith(failure)) {
+    private void onRenewed(Lead longer, @Nullable Boolean isHeld, @Nullable Throwable failure) {
+        if (!leadsUnder(longer.token)) {
             return; // deposed in the meantime, which releases the lock
         }
-        trouble = failure == null ? null : cause(failure);
-        isInDoubt = failure != null;
+        recordOutcome(failure);
         if (isHeld == null) {
-            timer.after(leaseNanos / 10, () -> renew(token));
-        } else if (isHeld && isProlonged(leadSince(begin, token))) {
-            timer.after(leaseNanos / 3, () -> renew(token));
+            timer.after(Math.min(leaseNanos / 10, pollIntervalNanos), () -> renew(longer.claim, longer.token));
+        } else if (isHeld && isProlonged(longer)) {
+            timer.after(renewalIntervalNanos, () -> renew(longer.claim, longer.token));
         } else {
             isInDoubt = isHeld; // if the lock is still held, the response arrived too late
-            depose();
-            campaign();
+            depose(longer.claim);
         }
     }
 
@@ -267,49 +358,32 @@ public final class Candidacy implements AutoCloseable {
         }
         if (hasEnded(current)) {
             isInDoubt = true;
-            depose();
-            campaign();
+            depose(current.claim);
         } else {
             timer.after(current.untilNanos - timer.nanoTime(), () -> endIfOver(token));
         }
     }
 
-    private void depose() {
-        Lead last = lead;
-        if (last != null) {
-            lead = null;
-            notifyListener(listener::deposed, () -> unlock(last.token));
+    /** Stops leading, releases the lock once the listener has been notified, and campaigns again. */
+    private void depose(LockClaims.Claim claim) {
+        ListenerQueue.Call deposed = stepDown();
+        if (deposed != null) {
+            CompletableFuture<?> unused = deposed.done().thenRun(claim::release);
+            calls.dispatch(deposed);
+            campaign();
         }
     }
 
-    private void unlock(long token) {
-        send(() -> locks.unlockAsync(election, token));
-    }
-
-    /**
-     * Notifies the listener on the executor. The candidacy continues even if the executor throws, or runs the listener
-     * inline and propagates its exception.
-     *
-     * @param then runs once, after the listener was notified or the executor rejected the task
-     */
-    private void notifyListener(Runnable notification, Runnable then) {
-        AtomicBoolean isToBeDone = new AtomicBoolean(true);
-        Runnable once = () -> {
-            if (isToBeDone.getAndSet(false)) {
-                then.run();
+    /** Stops leading. Returns the listener call to dispatch, or null if this candidate was not the leader. */
+    private ListenerQueue.@Nullable Call stepDown() {
+        synchronized (lock) {
+            if (lead == null) {
+                return null;
             }
-        };
-        try {
-            executor.execute(() -> {
-                try {
-                    notification.run();
-                } finally {
-                    once.run();
-                }
-            });
-        } catch (RuntimeException | Error e) {
-            trouble = e;
-            once.run();
+            lead = null;
+            ListenerQueue.Call deposed = calls.add(listener::deposed);
+            lastCall = deposed.done();
+            return deposed;
         }
     }
 }

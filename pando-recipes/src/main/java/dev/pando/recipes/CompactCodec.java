@@ -7,6 +7,7 @@ import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 
 /** The base class of the recipes' hand-written binary codecs. */
@@ -38,6 +39,10 @@ abstract class CompactCodec<T> implements Codec<T> {
                 throw new IOException("Found " + in.available() + " unexpected trailing bytes.");
             }
             return value;
+        } catch (EOFException e) {
+            throw new IllegalArgumentException(
+                    "Cannot decode " + bytes.length + " bytes as a recipe's command or result: the data is truncated.",
+                    e);
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "Cannot decode " + bytes.length + " bytes as a recipe's command or result: " + e, e);

@@ -2,7 +2,8 @@ package dev.pando.recipes;
 
 /**
  * Receives the leadership changes of a {@link Candidacy}. It is called by the executor passed to
- * {@link LeaderElection#run}; calls are sequential if that executor is.
+ * {@link LeaderElection#run}; calls are in order and never overlap, even if that executor has several threads. An
+ * exception from a call is logged, and the candidacy continues.
  */
 public interface ElectionListener {
     /**
@@ -17,7 +18,7 @@ public interface ElectionListener {
 
     /**
      * Called when the candidate stops leading because its lease expired or was about to, or because it was closed. The
-     * lock is released when this method returns. The candidacy continues unless it was closed.
+     * lock is released when this method returns; see {@link Candidacy#close} for the exceptions. The candidacy continues unless it was closed.
      */
     void deposed();
 }

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,13 +47,6 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         V read(DataInput in) throws IOException;
     }
 
-    private record Deadline(long atMs, String name) implements Comparable<Deadline> {
-        @Override
-        public int compareTo(Deadline other) {
-            return atMs == other.atMs ? name.compareTo(other.name) : Long.compare(atMs, other.atMs);
-        }
-    }
-
     private final ValueFormat<V> format;
     private final List<SortedMap<String, V>> buckets = new ArrayList<>();
 
@@ -62,7 +54,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     private final BitSet shared = new BitSet();
 
     /** The deadlines of all expiring values, derived from the buckets. */
-    private final TreeSet<Deadline> deadlines = new TreeSet<>();
+    private final DeadlineIndex<String> deadlines = new DeadlineIndex<>();
 
     private int size;
 
@@ -131,7 +123,8 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         shared.clear(parent);
     }
 
-    @Nullable V find(String name) {
+    @Nullable
+    V find(String name) {
         return buckets.get(bucket(name)).get(name);
     }
 
@@ -145,11 +138,9 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
             size++;
             adjust();
         } else {
-            forgetDeadline(name, before);
+            deadlines.remove(before.expiresAtMs(), name);
         }
-        if (value.expiresAtMs() != Deadlines.NEVER) {
-            deadlines.add(new Deadline(value.expiresAtMs(), name));
-        }
+        deadlines.add(value.expiresAtMs(), name);
     }
 
     void remove(String name) {
@@ -157,14 +148,12 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         if (before != null) {
             size--;
             adjust();
-            forgetDeadline(name, before);
+            deadlines.remove(before.expiresAtMs(), name);
         }
     }
 
-    private void forgetDeadline(String name, V value) {
-        if (value.expiresAtMs() != Deadlines.NEVER) {
-            deadlines.remove(new Deadline(value.expiresAtMs(), name));
-        }
+    long nextDeadlineMs() {
+        return deadlines.nextMs();
     }
 
     private SortedMap<String, V> changeable(String name) {
@@ -182,8 +171,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
      * @param expired called for each value after its removal
      */
     void expire(long nowMs, BiConsumer<String, V> expired) {
-        while (!deadlines.isEmpty() && deadlines.first().atMs() <= nowMs) {
-            String name = deadlines.first().name();
+        for (String name = deadlines.firstDue(nowMs); name != null; name = deadlines.firstDue(nowMs)) {
             V value = find(name);
             if (value == null) {
                 throw new IllegalStateException("The key '" + name + "' is due to expire but is not in the table.");

@@ -1,11 +1,13 @@
 package dev.pando.recipes;
 
+import static dev.pando.recipes.Arguments.required;
+import static dev.pando.recipes.Arguments.text;
+
 import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -69,10 +71,11 @@ public final class LeaderElection {
      * @param leaseMs how long other candidates wait, in replicated time, after a leader disappears. Must be at least
      *     100, and should be at least the members' {@link RaftOptions#electionTimeout}: replicated time advances in
      *     steps of one twentieth of that timeout, and two candidates may lead at once if the lease spans only a few
-     *     steps. A candidate commits one command every third of the lease
-     * @param listener notified when the candidate is elected or deposed; its exceptions propagate to the executor
+     *     steps. A candidate commits one command every third of the lease, and at least one a minute
+     * @param listener notified when the candidate is elected or deposed
      * @param executor calls the listener. It should use its own threads, because running the listener inline delays
      *     renewals. If it rejects a task, that notification is lost
+     * @throws dev.pando.EntryTooLargeException if the names exceed {@link RaftOptions#maxEntryBytes}
      */
     public Candidacy run(
             String election, String candidate, long leaseMs, ElectionListener listener, Executor executor) {
@@ -90,25 +93,25 @@ public final class LeaderElection {
             throw new IllegalArgumentException(
                     "The leader lease must be at least " + MIN_LEASE_MS + " ms, but was " + leaseMs + " ms.");
         }
-        LockCommand.TryLock attempt = new LockCommand.TryLock(election, candidate, leaseMs);
-        LockCommand.CODEC.encode(attempt); // rejects names that cannot be encoded
-        Candidacy candidacy = new Candidacy(
-                locks, attempt, Objects.requireNonNull(listener), Objects.requireNonNull(executor), timer);
+        LockCommand.TryLock attempt =
+                new LockCommand.TryLock(text(election, "election"), text(candidate, "candidate"), leaseMs);
+        Candidacy candidacy =
+                new Candidacy(locks, attempt, required(listener, "listener"), required(executor, "executor"), timer);
         candidacy.begin();
         return candidacy;
     }
 
-    /** Returns the current or most recent leader. An expired lease becomes visible only after the next command. */
+    /** Returns the leader, using a linearizable read. Returns empty if there is none or its lease has expired. */
     public Optional<LockHolder> leader(String election) {
         return leader(election, Consistency.LINEARIZABLE);
     }
 
     public Optional<LockHolder> leader(String election, Consistency consistency) {
-        return locks.holder(election, consistency);
+        return locks.holder(text(election, "election"), consistency);
     }
 
     /** Asynchronous form of {@link #leader(String, Consistency)}, with no timeout. */
     public CompletableFuture<Optional<LockHolder>> leaderAsync(String election, Consistency consistency) {
-        return locks.holderAsync(election, consistency);
+        return locks.holderAsync(text(election, "election"), consistency);
     }
 }

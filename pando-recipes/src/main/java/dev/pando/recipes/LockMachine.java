@@ -16,7 +16,7 @@ final class LockMachine implements StateMachine<LockCommand, LockCommand.Result>
 
     @Override
     public LockCommand.Result apply(CommandContext context, LockCommand command) {
-        holders.expire(context.timeMs(), (name, holder) -> {});
+        onDeadline(context); // results must not depend on whether the runtime has called it
         LockHolder before = holders.find(command.name());
         if (command instanceof LockCommand.TryLock lock) {
             return before == null
@@ -43,6 +43,16 @@ final class LockMachine implements StateMachine<LockCommand, LockCommand.Result>
     public LockCommand.Result query(LockCommand query) {
         LockHolder holder = holders.find(query.name());
         return new LockCommand.Result(holder != null, holder);
+    }
+
+    @Override
+    public long nextDeadlineMs() {
+        return holders.nextDeadlineMs();
+    }
+
+    @Override
+    public void onDeadline(CommandContext context) {
+        holders.expire(context.timeMs(), (name, holder) -> {});
     }
 
     @Override

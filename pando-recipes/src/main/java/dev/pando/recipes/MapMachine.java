@@ -20,7 +20,7 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
 
     @Override
     public MapCommand.Result apply(CommandContext context, MapCommand command) {
-        values.expire(context.timeMs(), (key, value) -> watch.changed(key, Optional.empty()));
+        onDeadline(context); // results must not depend on whether the runtime has called it
         if (command instanceof MapCommand.Put put) {
             return put(context, put);
         }
@@ -64,6 +64,16 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
             return new MapCommand.Result(value != null, version(value), value);
         }
         return new MapCommand.Result(true, values.size(), null);
+    }
+
+    @Override
+    public long nextDeadlineMs() {
+        return values.nextDeadlineMs();
+    }
+
+    @Override
+    public void onDeadline(CommandContext context) {
+        values.expire(context.timeMs(), (key, value) -> watch.changed(key, Optional.empty()));
     }
 
     @Override

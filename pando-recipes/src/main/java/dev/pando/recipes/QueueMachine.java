@@ -34,7 +34,8 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
     /** The ids of the leased items, by token. */
     private final Map<Long, Long> taken = new TreeMap<>();
 
-    private final TreeSet<Deadline> deadlines = new TreeSet<>();
+    /** The ends of the leases, by token. */
+    private final DeadlineIndex<Long> deadlines = new DeadlineIndex<>();
 
     /**
      * @param takes how many times the item has been taken
@@ -44,18 +45,9 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Item(byte[] bytes, long takes, long token, long expiresAtMs) {}
 
-    private record Deadline(long atMs, long token) implements Comparable<Deadline> {
-        @Override
-        public int compareTo(Deadline other) {
-            return atMs == other.atMs ? Long.compare(token, other.token) : Long.compare(atMs, other.atMs);
-        }
-    }
-
     @Override
     public QueueCommand.Result apply(CommandContext context, QueueCommand command) {
-        while (!deadlines.isEmpty() && deadlines.first().atMs() <= context.timeMs()) {
-            giveBack(deadlines.first().token());
-        }
+        onDeadline(context); // results must not depend on whether the runtime has called it
         if (command instanceof QueueCommand.Offer offer) {
             put(context.index(), new Item(offer.bytes(), 0, 0, 0));
             return new QueueCommand.Result(true, context.index(), null);
@@ -110,7 +102,7 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
             waiting.add(id);
         } else {
             taken.put(item.token(), id);
-            deadlines.add(new Deadline(item.expiresAtMs(), item.token()));
+            deadlines.add(item.expiresAtMs(), item.token());
         }
     }
 
@@ -119,7 +111,7 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
         Long id = taken.remove(token);
         Item item = id == null ? null : items.remove(id);
         if (item != null) {
-            deadlines.remove(new Deadline(item.expiresAtMs(), token));
+            deadlines.remove(item.expiresAtMs(), token);
         }
         return item;
     }
@@ -127,6 +119,19 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
     @Override
     public QueueCommand.Result query(QueueCommand query) {
         return new QueueCommand.Result(true, items.size(), null);
+    }
+
+    @Override
+    public long nextDeadlineMs() {
+        return deadlines.nextMs();
+    }
+
+    @Override
+    public void onDeadline(CommandContext context) {
+        long nowMs = context.timeMs();
+        for (Long token = deadlines.firstDue(nowMs); token != null; token = deadlines.firstDue(nowMs)) {
+            giveBack(token);
+        }
     }
 
     @Override

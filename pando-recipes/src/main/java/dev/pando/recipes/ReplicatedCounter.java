@@ -1,5 +1,7 @@
 package dev.pando.recipes;
 
+import static dev.pando.recipes.Arguments.required;
+
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
@@ -21,7 +23,8 @@ public final class ReplicatedCounter {
     }
 
     static MachineType<CounterCommand, CounterCommand.Result> type(String name) {
-        return new MachineType<>(name, CounterCommand.CODEC, CounterCommand.Result.CODEC, "pando/counter");
+        return new MachineType<>(
+                required(name, "name"), CounterCommand.CODEC, CounterCommand.Result.CODEC, "pando/counter");
     }
 
     /**
@@ -30,7 +33,7 @@ public final class ReplicatedCounter {
      * @param name the state machine name, which must be unique in the cluster and must never change
      */
     public static RaftOptions register(RaftOptions options, String name) {
-        return options.machine(type(name), CounterMachine::new);
+        return required(options, "options").machine(type(name), CounterMachine::new);
     }
 
     /**
@@ -39,12 +42,12 @@ public final class ReplicatedCounter {
      * @throws IllegalArgumentException if the name was not registered
      */
     public static ReplicatedCounter of(Member member, String name) {
-        return new ReplicatedCounter(member.machine(type(name)));
+        return new ReplicatedCounter(required(member, "member").machine(type(name)));
     }
 
     /** Returns the counter with that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedCounter of(PandoClient client, String name) {
-        return new ReplicatedCounter(client.machine(type(name)));
+        return new ReplicatedCounter(required(client, "client").machine(type(name)));
     }
 
     /** Adds a delta and returns the new value. Do not retry after an unknown outcome: it may be added twice. */
@@ -54,7 +57,7 @@ public final class ReplicatedCounter {
 
     /** Asynchronous form of {@link #add}. */
     public CompletableFuture<Long> addAsync(long delta) {
-        return machine.submitAsync(new CounterCommand.Add(delta)).thenApply(CounterCommand.Result::value);
+        return Calls.map(machine.submitAsync(new CounterCommand.Add(delta)), CounterCommand.Result::value);
     }
 
     /** Adds 1 and returns the new value. The value is unique as long as all callers only increment. */
@@ -78,8 +81,8 @@ public final class ReplicatedCounter {
 
     /** Asynchronous form of {@link #compareAndSet}. */
     public CompletableFuture<Boolean> compareAndSetAsync(long expected, long value) {
-        return machine.submitAsync(new CounterCommand.CompareAndSet(expected, value))
-                .thenApply(CounterCommand.Result::done);
+        return Calls.map(
+                machine.submitAsync(new CounterCommand.CompareAndSet(expected, value)), CounterCommand.Result::done);
     }
 
     /** Returns the value, using a linearizable read. */
@@ -88,11 +91,14 @@ public final class ReplicatedCounter {
     }
 
     public long get(Consistency consistency) {
-        return machine.read(new CounterCommand.Read(), consistency).value();
+        return machine.read(new CounterCommand.Read(), required(consistency, "consistency"))
+                .value();
     }
 
     /** Asynchronous form of {@link #get(Consistency)}, with no timeout. */
     public CompletableFuture<Long> getAsync(Consistency consistency) {
-        return machine.readAsync(new CounterCommand.Read(), consistency).thenApply(CounterCommand.Result::value);
+        return Calls.map(
+                machine.readAsync(new CounterCommand.Read(), required(consistency, "consistency")),
+                CounterCommand.Result::value);
     }
 }

@@ -1,5 +1,8 @@
 package dev.pando.recipes;
 
+import static dev.pando.recipes.Arguments.required;
+import static dev.pando.recipes.Arguments.text;
+
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
@@ -27,7 +30,7 @@ public final class ReplicatedLock {
     }
 
     static MachineType<LockCommand, LockCommand.Result> type(String name) {
-        return new MachineType<>(name, LockCommand.CODEC, LockCommand.Result.CODEC, "pando/lock");
+        return new MachineType<>(required(name, "name"), LockCommand.CODEC, LockCommand.Result.CODEC, "pando/lock");
     }
 
     /**
@@ -37,7 +40,7 @@ public final class ReplicatedLock {
      *     change
      */
     public static RaftOptions register(RaftOptions options, String name) {
-        return options.machine(type(name), LockMachine::new);
+        return required(options, "options").machine(type(name), LockMachine::new);
     }
 
     /**
@@ -46,12 +49,12 @@ public final class ReplicatedLock {
      * @throws IllegalArgumentException if the name was not registered
      */
     public static ReplicatedLock of(Member member, String name) {
-        return new ReplicatedLock(member.machine(type(name)));
+        return new ReplicatedLock(required(member, "member").machine(type(name)));
     }
 
     /** Returns the locks registered under that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedLock of(PandoClient client, String name) {
-        return new ReplicatedLock(client.machine(type(name)));
+        return new ReplicatedLock(required(client, "client").machine(type(name)));
     }
 
     /**
@@ -62,13 +65,16 @@ public final class ReplicatedLock {
      * @param owner a label for the caller, reported in {@link LockHolder}; it is never compared
      */
     public LockAttempt tryLock(String name, String owner, long leaseMs) {
-        return attempt(machine.submit(new LockCommand.TryLock(name, owner, Deadlines.duration(leaseMs))));
+        return attempt(machine.submit(
+                new LockCommand.TryLock(text(name, "name"), text(owner, "owner"), Deadlines.duration(leaseMs))));
     }
 
     /** Asynchronous form of {@link #tryLock}. */
     public CompletableFuture<LockAttempt> tryLockAsync(String name, String owner, long leaseMs) {
-        return machine.submitAsync(new LockCommand.TryLock(name, owner, Deadlines.duration(leaseMs)))
-                .thenApply(ReplicatedLock::attempt);
+        return Calls.map(
+                machine.submitAsync(
+                        new LockCommand.TryLock(text(name, "name"), text(owner, "owner"), Deadlines.duration(leaseMs))),
+                ReplicatedLock::attempt);
     }
 
     /**
@@ -77,14 +83,15 @@ public final class ReplicatedLock {
      * @return false if the lock is no longer held under that token; stop the work that it protects
      */
     public boolean renew(String name, long token, long leaseMs) {
-        return machine.submit(new LockCommand.Renew(name, token, Deadlines.duration(leaseMs)))
+        return machine.submit(new LockCommand.Renew(text(name, "name"), token, Deadlines.duration(leaseMs)))
                 .done();
     }
 
     /** Asynchronous form of {@link #renew}. */
     public CompletableFuture<Boolean> renewAsync(String name, long token, long leaseMs) {
-        return machine.submitAsync(new LockCommand.Renew(name, token, Deadlines.duration(leaseMs)))
-                .thenApply(LockCommand.Result::done);
+        return Calls.map(
+                machine.submitAsync(new LockCommand.Renew(text(name, "name"), token, Deadlines.duration(leaseMs))),
+                LockCommand.Result::done);
     }
 
     /**
@@ -93,28 +100,32 @@ public final class ReplicatedLock {
      * @return false if the lock was no longer held under that token
      */
     public boolean unlock(String name, long token) {
-        return machine.submit(new LockCommand.Unlock(name, token)).done();
+        return Calls.release(machine, new LockCommand.Unlock(text(name, "name"), token))
+                .done();
     }
 
     /** Asynchronous form of {@link #unlock}. */
     public CompletableFuture<Boolean> unlockAsync(String name, long token) {
-        return machine.submitAsync(new LockCommand.Unlock(name, token)).thenApply(LockCommand.Result::done);
+        return Calls.map(
+                machine.submitAsync(new LockCommand.Unlock(text(name, "name"), token)), LockCommand.Result::done);
     }
 
-    /** Returns the current or most recent holder. An expired lease becomes visible only after the next command. */
+    /** Returns the holder, using a linearizable read. Returns empty if the lock is free or its lease has expired. */
     public Optional<LockHolder> holder(String name) {
         return holder(name, Consistency.LINEARIZABLE);
     }
 
     public Optional<LockHolder> holder(String name, Consistency consistency) {
         return Optional.ofNullable(
-                machine.read(new LockCommand.Lookup(name), consistency).holder());
+                machine.read(new LockCommand.Lookup(text(name, "name")), required(consistency, "consistency"))
+                        .holder());
     }
 
     /** Asynchronous form of {@link #holder(String, Consistency)}, with no timeout. */
     public CompletableFuture<Optional<LockHolder>> holderAsync(String name, Consistency consistency) {
-        return machine.readAsync(new LockCommand.Lookup(name), consistency)
-                .thenApply(result -> Optional.ofNullable(result.holder()));
+        return Calls.map(
+                machine.readAsync(new LockCommand.Lookup(text(name, "name")), required(consistency, "consistency")),
+                result -> Optional.ofNullable(result.holder()));
     }
 
     private static LockAttempt attempt(LockCommand.Result result) {

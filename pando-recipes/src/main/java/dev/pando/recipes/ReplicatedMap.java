@@ -1,5 +1,8 @@
 package dev.pando.recipes;
 
+import static dev.pando.recipes.Arguments.required;
+import static dev.pando.recipes.Arguments.text;
+
 import dev.pando.ClientSession;
 import dev.pando.Consistency;
 import dev.pando.Machine;
@@ -38,7 +41,7 @@ public final class ReplicatedMap {
     }
 
     static MachineType<MapCommand, MapCommand.Result> type(String name) {
-        return new MachineType<>(name, MapCommand.CODEC, MapCommand.Result.CODEC, "pando/map");
+        return new MachineType<>(required(name, "name"), MapCommand.CODEC, MapCommand.Result.CODEC, "pando/map");
     }
 
     /**
@@ -47,19 +50,19 @@ public final class ReplicatedMap {
      * @param name the state machine name, which must be unique in the cluster and must never change
      */
     public static RaftOptions register(RaftOptions options, String name) {
-        return options.machine(type(name), () -> new MapMachine(NO_WATCH));
+        return required(options, "options").machine(type(name), () -> new MapMachine(NO_WATCH));
     }
 
     /**
      * Returns options that register a map, with a watch for the changes that this member applies.
      *
-     * @param executor calls the watch. A sequential executor preserves the order of changes. Notifications queue up in
-     *     a slow executor, and are lost if it rejects them. An executor that runs the watch inline, on the member's
-     *     thread, blocks all of the member's state machines, and halts them if the watch throws
+     * @param executor calls the watch, in order and one call at a time, even if it has several threads. Notifications
+     *     queue up behind a slow watch, and are lost if the executor rejects them. An executor that runs the watch
+     *     inline, on the member's thread, blocks all of the member's state machines during the call
      */
     public static RaftOptions register(RaftOptions options, String name, MapWatch watch, Executor executor) {
-        MapWatch dispatched = new WatchOnExecutor(watch, executor);
-        return options.machine(type(name), () -> new MapMachine(dispatched));
+        MapWatch dispatched = new WatchOnExecutor(name, required(watch, "watch"), required(executor, "executor"));
+        return required(options, "options").machine(type(name), () -> new MapMachine(dispatched));
     }
 
     /**
@@ -68,12 +71,12 @@ public final class ReplicatedMap {
      * @throws IllegalArgumentException if the name was not registered
      */
     public static ReplicatedMap of(Member member, String name) {
-        return new ReplicatedMap(member.machine(type(name)));
+        return new ReplicatedMap(required(member, "member").machine(type(name)));
     }
 
     /** Returns the map with that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedMap of(PandoClient client, String name) {
-        return new ReplicatedMap(client.machine(type(name)));
+        return new ReplicatedMap(required(client, "client").machine(type(name)));
     }
 
     /**
@@ -81,7 +84,7 @@ public final class ReplicatedMap {
      * {@code number}, and each further update the next one. See {@link ClientSession#machine}.
      */
     public static ReplicatedMap of(ClientSession session, long number, String name) {
-        return new ReplicatedMap(session.machine(type(name), number));
+        return new ReplicatedMap(required(session, "session").machine(type(name), number));
     }
 
     /** Sets a key with no expiry, and returns its new version. */
@@ -97,13 +100,14 @@ public final class ReplicatedMap {
 
     /** Asynchronous form of {@link #put(String, byte[])}. */
     public CompletableFuture<Long> putAsync(String key, byte[] value) {
-        return machine.submitAsync(put(key, value, MapCommand.ANY, NO_EXPIRY)).thenApply(MapCommand.Result::number);
+        return Calls.map(machine.submitAsync(put(key, value, MapCommand.ANY, NO_EXPIRY)), MapCommand.Result::number);
     }
 
     /** Asynchronous form of {@link #put(String, byte[], long)}. */
     public CompletableFuture<Long> putAsync(String key, byte[] value, long ttlMs) {
-        return machine.submitAsync(put(key, value, MapCommand.ANY, Deadlines.duration(ttlMs)))
-                .thenApply(MapCommand.Result::number);
+        return Calls.map(
+                machine.submitAsync(put(key, value, MapCommand.ANY, Deadlines.duration(ttlMs))),
+                MapCommand.Result::number);
     }
 
     /** Sets a key with no expiry, if the key is absent. */
@@ -143,14 +147,14 @@ public final class ReplicatedMap {
 
     /** Asynchronous form of {@link #compareAndSet(String, long, byte[])}. */
     public CompletableFuture<MapUpdate> compareAndSetAsync(String key, long version, byte[] value) {
-        return machine.submitAsync(put(key, value, expected(version), NO_EXPIRY))
-                .thenApply(ReplicatedMap::update);
+        return Calls.map(machine.submitAsync(put(key, value, expected(version), NO_EXPIRY)), ReplicatedMap::update);
     }
 
     /** Asynchronous form of {@link #compareAndSet(String, long, byte[], long)}. */
     public CompletableFuture<MapUpdate> compareAndSetAsync(String key, long version, byte[] value, long ttlMs) {
-        return machine.submitAsync(put(key, value, expected(version), Deadlines.duration(ttlMs)))
-                .thenApply(ReplicatedMap::update);
+        return Calls.map(
+                machine.submitAsync(put(key, value, expected(version), Deadlines.duration(ttlMs))),
+                ReplicatedMap::update);
     }
 
     /**
@@ -159,23 +163,25 @@ public final class ReplicatedMap {
      * @return whether the key was present
      */
     public boolean remove(String key) {
-        return machine.submit(new MapCommand.Remove(key, MapCommand.ANY)).done();
+        return Calls.release(machine, new MapCommand.Remove(text(key, "key"), MapCommand.ANY))
+                .done();
     }
 
     /** Asynchronous form of {@link #remove(String)}. */
     public CompletableFuture<Boolean> removeAsync(String key) {
-        return machine.submitAsync(new MapCommand.Remove(key, MapCommand.ANY)).thenApply(MapCommand.Result::done);
+        return Calls.map(
+                machine.submitAsync(new MapCommand.Remove(text(key, "key"), MapCommand.ANY)), MapCommand.Result::done);
     }
 
     /** Removes a key if its current version matches. */
     public MapUpdate remove(String key, long version) {
-        return update(machine.submit(new MapCommand.Remove(key, expected(version))));
+        return update(Calls.release(machine, new MapCommand.Remove(text(key, "key"), expected(version))));
     }
 
     /** Asynchronous form of {@link #remove(String, long)}. */
     public CompletableFuture<MapUpdate> removeAsync(String key, long version) {
-        return machine.submitAsync(new MapCommand.Remove(key, expected(version)))
-                .thenApply(ReplicatedMap::update);
+        return Calls.map(
+                machine.submitAsync(new MapCommand.Remove(text(key, "key"), expected(version))), ReplicatedMap::update);
     }
 
     /** Returns a key's value, using a linearizable read. Returns empty if the key is absent or has expired. */
@@ -184,12 +190,14 @@ public final class ReplicatedMap {
     }
 
     public Optional<MapValue> get(String key, Consistency consistency) {
-        return value(machine.read(new MapCommand.Lookup(key), consistency));
+        return value(machine.read(new MapCommand.Lookup(text(key, "key")), required(consistency, "consistency")));
     }
 
     /** Asynchronous form of {@link #get(String, Consistency)}, with no timeout. */
     public CompletableFuture<Optional<MapValue>> getAsync(String key, Consistency consistency) {
-        return machine.readAsync(new MapCommand.Lookup(key), consistency).thenApply(ReplicatedMap::value);
+        return Calls.map(
+                machine.readAsync(new MapCommand.Lookup(text(key, "key")), required(consistency, "consistency")),
+                ReplicatedMap::value);
     }
 
     /** Returns the number of keys, using a linearizable read. */
@@ -198,17 +206,20 @@ public final class ReplicatedMap {
     }
 
     public long size(Consistency consistency) {
-        return machine.read(new MapCommand.Size(), consistency).number();
+        return machine.read(new MapCommand.Size(), required(consistency, "consistency"))
+                .number();
     }
 
     /** Asynchronous form of {@link #size(Consistency)}, with no timeout. */
     public CompletableFuture<Long> sizeAsync(Consistency consistency) {
-        return machine.readAsync(new MapCommand.Size(), consistency).thenApply(MapCommand.Result::number);
+        return Calls.map(
+                machine.readAsync(new MapCommand.Size(), required(consistency, "consistency")),
+                MapCommand.Result::number);
     }
 
     private static MapCommand put(String key, byte[] value, long expected, long ttlMs) {
-        return new MapCommand.Put(
-                key, value, expected, ttlMs); // encoded immediately, so the caller may modify the bytes afterwards
+        // The command is encoded immediately, so the caller may modify the bytes afterwards.
+        return new MapCommand.Put(text(key, "key"), required(value, "value"), expected, ttlMs);
     }
 
     private static long expected(long version) {

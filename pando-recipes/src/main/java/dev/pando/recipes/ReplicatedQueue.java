@@ -1,5 +1,7 @@
 package dev.pando.recipes;
 
+import static dev.pando.recipes.Arguments.required;
+
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
@@ -27,7 +29,7 @@ public final class ReplicatedQueue {
     }
 
     static MachineType<QueueCommand, QueueCommand.Result> type(String name) {
-        return new MachineType<>(name, QueueCommand.CODEC, QueueCommand.Result.CODEC, "pando/queue");
+        return new MachineType<>(required(name, "name"), QueueCommand.CODEC, QueueCommand.Result.CODEC, "pando/queue");
     }
 
     /**
@@ -36,7 +38,7 @@ public final class ReplicatedQueue {
      * @param name the state machine name, which must be unique in the cluster and must never change
      */
     public static RaftOptions register(RaftOptions options, String name) {
-        return options.machine(type(name), QueueMachine::new);
+        return required(options, "options").machine(type(name), QueueMachine::new);
     }
 
     /**
@@ -45,22 +47,23 @@ public final class ReplicatedQueue {
      * @throws IllegalArgumentException if the name was not registered
      */
     public static ReplicatedQueue of(Member member, String name) {
-        return new ReplicatedQueue(member.machine(type(name)));
+        return new ReplicatedQueue(required(member, "member").machine(type(name)));
     }
 
     /** Returns the queue with that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedQueue of(PandoClient client, String name) {
-        return new ReplicatedQueue(client.machine(type(name)));
+        return new ReplicatedQueue(required(client, "client").machine(type(name)));
     }
 
     /** Adds an item at the tail and returns its id. Do not retry after an unknown outcome: it may be added twice. */
     public long offer(byte[] item) {
-        return machine.submit(new QueueCommand.Offer(item)).number();
+        return machine.submit(new QueueCommand.Offer(required(item, "item"))).number();
     }
 
     /** Asynchronous form of {@link #offer}. */
     public CompletableFuture<Long> offerAsync(byte[] item) {
-        return machine.submitAsync(new QueueCommand.Offer(item)).thenApply(QueueCommand.Result::number);
+        return Calls.map(
+                machine.submitAsync(new QueueCommand.Offer(required(item, "item"))), QueueCommand.Result::number);
     }
 
     /**
@@ -73,8 +76,8 @@ public final class ReplicatedQueue {
 
     /** Asynchronous form of {@link #take}. */
     public CompletableFuture<Optional<QueueItem>> takeAsync(long leaseMs) {
-        return machine.submitAsync(new QueueCommand.Take(Deadlines.duration(leaseMs)))
-                .thenApply(ReplicatedQueue::item);
+        return Calls.map(
+                machine.submitAsync(new QueueCommand.Take(Deadlines.duration(leaseMs))), ReplicatedQueue::item);
     }
 
     /**
@@ -89,8 +92,9 @@ public final class ReplicatedQueue {
 
     /** Asynchronous form of {@link #renew}. */
     public CompletableFuture<Boolean> renewAsync(long token, long leaseMs) {
-        return machine.submitAsync(new QueueCommand.Renew(token, Deadlines.duration(leaseMs)))
-                .thenApply(QueueCommand.Result::done);
+        return Calls.map(
+                machine.submitAsync(new QueueCommand.Renew(token, Deadlines.duration(leaseMs))),
+                QueueCommand.Result::done);
     }
 
     /**
@@ -100,12 +104,12 @@ public final class ReplicatedQueue {
      *     already done
      */
     public boolean done(long token) {
-        return machine.submit(new QueueCommand.Done(token)).done();
+        return Calls.release(machine, new QueueCommand.Done(token)).done();
     }
 
     /** Asynchronous form of {@link #done}. */
     public CompletableFuture<Boolean> doneAsync(long token) {
-        return machine.submitAsync(new QueueCommand.Done(token)).thenApply(QueueCommand.Result::done);
+        return Calls.map(machine.submitAsync(new QueueCommand.Done(token)), QueueCommand.Result::done);
     }
 
     /**
@@ -114,12 +118,12 @@ public final class ReplicatedQueue {
      * @return false if the item was no longer held under that token
      */
     public boolean giveBack(long token) {
-        return machine.submit(new QueueCommand.GiveBack(token)).done();
+        return Calls.release(machine, new QueueCommand.GiveBack(token)).done();
     }
 
     /** Asynchronous form of {@link #giveBack}. */
     public CompletableFuture<Boolean> giveBackAsync(long token) {
-        return machine.submitAsync(new QueueCommand.GiveBack(token)).thenApply(QueueCommand.Result::done);
+        return Calls.map(machine.submitAsync(new QueueCommand.GiveBack(token)), QueueCommand.Result::done);
     }
 
     /** Returns the number of items that are not done, including leased ones. */
@@ -128,12 +132,15 @@ public final class ReplicatedQueue {
     }
 
     public long size(Consistency consistency) {
-        return machine.read(new QueueCommand.Size(), consistency).number();
+        return machine.read(new QueueCommand.Size(), required(consistency, "consistency"))
+                .number();
     }
 
     /** Asynchronous form of {@link #size(Consistency)}, with no timeout. */
     public CompletableFuture<Long> sizeAsync(Consistency consistency) {
-        return machine.readAsync(new QueueCommand.Size(), consistency).thenApply(QueueCommand.Result::number);
+        return Calls.map(
+                machine.readAsync(new QueueCommand.Size(), required(consistency, "consistency")),
+                QueueCommand.Result::number);
     }
 
     private static Optional<QueueItem> item(QueueCommand.Result result) {

@@ -2,29 +2,27 @@ package dev.pando.recipes;
 
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Calls the application's {@link MapWatch} on the application's executor, so that the state machine does not wait for
- * it.
+ * Calls the application's {@link MapWatch} on the application's executor, so that the state machine neither waits for
+ * it nor fails with it. Called by the state machine thread.
  */
-record WatchOnExecutor(MapWatch watch, Executor executor) implements MapWatch {
+final class WatchOnExecutor implements MapWatch {
+    private final MapWatch watch;
+    private final ListenerQueue calls;
+
+    WatchOnExecutor(String mapName, MapWatch watch, Executor executor) {
+        this.watch = watch;
+        this.calls = new ListenerQueue("the watch of map '" + mapName + "'", executor, failure -> {});
+    }
 
     @Override
     public void changed(String key, Optional<MapValue> value) {
-        execute(() -> watch.changed(key, value));
+        calls.dispatch(calls.add(() -> watch.changed(key, value)));
     }
 
     @Override
     public void replaced() {
-        execute(watch::replaced);
-    }
-
-    private void execute(Runnable task) {
-        try {
-            executor.execute(task);
-        } catch (RejectedExecutionException e) {
-            // The application no longer accepts notifications. Keep applying commands, as the other members do.
-        }
+        calls.dispatch(calls.add(watch::replaced));
     }
 }

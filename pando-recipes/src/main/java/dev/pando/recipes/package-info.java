@@ -9,11 +9,17 @@
  * <p>Blocking methods throw the same exceptions as {@link dev.pando.Machine#submit(Object)} or, for reads,
  * {@link dev.pando.Machine#read(Object)}. The futures of {@code Async} methods fail with the same exceptions. After an
  * {@link dev.pando.OutcomeUnknownException}, the operation may have taken effect or still may, at most once. For any
- * other exception, check {@link dev.pando.RaftException#mayHaveTakenEffect}. Cancelling a future only stops the wait.
+ * other exception, check {@link dev.pando.RaftException#mayHaveTakenEffect}. A null or malformed argument throws at
+ * once.
+ *
+ * <p>Cancelling a future withdraws its call if the call has not been sent, unless it goes through a
+ * {@link dev.pando.ClientSession}. Otherwise it only stops the wait: a lock or item that the call acquires is held until
+ * its lease ends. Methods that release something ({@code unlock}, {@code done}, {@code giveBack}, {@code remove} and
+ * {@code close}) work on an interrupted thread and preserve its interrupt status.
  *
  * <p>Durations are in milliseconds of replicated time ({@link dev.pando.CommandContext#timeMs}), which stops while the
- * cluster has no leader. A state machine learns the time from its commands, so an expiry takes effect with the next
- * command, and only reads after that command see it.
+ * cluster has no leader. Keys and leases expire on time even if the cluster is idle, once it runs at protocol level 2.
+ * A duration of {@link Long#MAX_VALUE} never ends.
  */
 @NullMarked
 package dev.pando.recipes;

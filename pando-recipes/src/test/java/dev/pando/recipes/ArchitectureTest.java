@@ -20,7 +20,7 @@ final class ArchitectureTest {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("dev.pando.recipes", "dev.pando", "java..", "org.jspecify..")
+                .resideInAnyPackage("dev.pando.recipes", "dev.pando", "java..", "org.jspecify..", "org.slf4j")
                 .check(RECIPES);
     }
 
@@ -28,7 +28,7 @@ final class ArchitectureTest {
     void machinesDependOnNothingButTheirCommands() {
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(DaemonTimer.class) // of a candidate, not of a machine
+                .doNotBelongToAnyOf(DaemonTimer.class, Calls.class, CandidacyShutdown.class, ListenerQueue.class)
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()

@@ -1,12 +1,15 @@
 package dev.pando.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pando.ClosedException;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.OverloadedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -31,7 +35,11 @@ final class CandidacyTest {
     private final List<String> heard = new ArrayList<>();
 
     private Candidacy run(ElectionListener listener, Executor executor) {
-        LockCommand.TryLock attempt = new LockCommand.TryLock("e", "ann", LEASE_MS);
+        return run(LEASE_MS, listener, executor);
+    }
+
+    private Candidacy run(long leaseMs, ElectionListener listener, Executor executor) {
+        LockCommand.TryLock attempt = new LockCommand.TryLock("e", "ann", leaseMs);
         Candidacy candidacy = new Candidacy(new ReplicatedLock(machine), attempt, listener, executor, timer);
         candidacy.begin();
         timer.runFor(0);
@@ -102,11 +110,13 @@ final class CandidacyTest {
         Deque<Runnable> waiting = new ArrayDeque<>();
         Candidacy candidacy = run(new Hearing(), waiting::add);
         waiting.remove().run();
-        candidacy.close();
+        CompletableFuture<Void> closed = candidacy.closeAsync();
         timer.runFor(0);
         assertThat(candidacy.isElected()).isFalse();
         assertThat(holder()).isNotNull();
+        assertThat(closed).isNotDone();
         waiting.remove().run();
+        assertThat(closed).isCompleted();
         assertThat(heard).containsExactly("elected 1", "deposed");
         assertThat(holder()).isNull();
     }
@@ -130,11 +140,12 @@ final class CandidacyTest {
     void whatItIsGivenAfterItWasClosedItGivesBack() {
         machine.answersLate = true;
         Candidacy candidacy = run();
-        candidacy.close();
+        CompletableFuture<Void> closed = candidacy.closeAsync();
         timer.runFor(0);
         assertThat(holder()).isNotNull();
+        assertThat(closed).isNotDone();
         machine.answer();
-        timer.runFor(0);
+        assertThat(closed).isCompleted();
         assertThat(holder()).isNull();
         assertThat(heard).isEmpty();
         assertThat(timer.hasEnded).isTrue();
@@ -163,6 +174,89 @@ final class CandidacyTest {
         assertThat(candidacy.isElected()).isFalse();
         assertThat(candidacy.trouble()).containsInstanceOf(ClosedException.class);
         assertThat(timer.hasEnded).isTrue();
+    }
+
+    @Test
+    void closingWithoutAQuorumTimesOutAndStillReleases() {
+        Candidacy candidacy = run(60_000, new Hearing(), Runnable::run);
+        machine.failure = new OverloadedException("Too many commands are pending.");
+        CompletableFuture<Void> closed = candidacy.closeAsync();
+        timer.runFor(4_999);
+        assertThat(closed).isNotDone();
+        timer.runFor(1);
+        assertThat(closed).isCompleted();
+        assertThat(candidacy.trouble()).containsInstanceOf(OutcomeUnknownException.class);
+        machine.failure = null;
+        timer.runFor(250);
+        assertThat(holder()).isNull();
+        assertThat(timer.hasEnded).isTrue();
+    }
+
+    @Test
+    void aStalledExecutorDelaysTheReleaseByTenSeconds() {
+        Candidacy candidacy = run(60_000, new Hearing(), task -> {});
+        CompletableFuture<Void> closed = candidacy.closeAsync();
+        timer.runFor(9_999);
+        assertThat(holder()).isNotNull();
+        timer.runFor(1);
+        assertThat(holder()).isNull();
+        assertThat(closed).isCompleted();
+    }
+
+    @Test
+    void closingWhereBlockingIsRefusedFailsButStillReleases() {
+        machine.refusesToBlock = true;
+        Candidacy candidacy = run();
+        machine.answersLate = true;
+        assertThatIllegalStateException().isThrownBy(candidacy::close).withMessageContaining("closeAsync()");
+        assertThat(heard).containsExactly("elected 1", "deposed");
+        assertThat(holder()).isNull();
+    }
+
+    @Test
+    void anAttemptWithAnUnknownOutcomeHoldsTheLockForTenSecondsAtMost() {
+        machine.losesResponses = true;
+        run(Long.MAX_VALUE, new Hearing(), Runnable::run).close();
+        assertThat(holder()).isEqualTo(new LockHolder("ann", 1, 10_000));
+        assertThat(heard).isEmpty();
+        assertThat(timer.hasEnded).isTrue();
+    }
+
+    @Test
+    void anUnknownOutcomeNeverReleasesARivalWithTheSameLabel() {
+        machine.locks.apply(new ScriptedContext(77, 0), new LockCommand.TryLock("e", "ann", 500));
+        machine.losesResponses = true;
+        run().close();
+        assertThat(holder()).isEqualTo(new LockHolder("ann", 77, 500));
+    }
+
+    @Test
+    void anEndlessLeaseIsWonWithinASecondOfAVacancyAndKept() {
+        machine.locks.apply(new ScriptedContext(77, 0), new LockCommand.TryLock("e", "bob", Long.MAX_VALUE));
+        Candidacy candidacy = run(Long.MAX_VALUE, new Hearing(), Runnable::run);
+        timer.runFor(30_000);
+        assertThat(machine.commands).hasSize(1);
+        machine.locks.apply(new ScriptedContext(78, 30_000), new LockCommand.Unlock("e", 77));
+        timer.runFor(1_000);
+        assertThat(holder()).isEqualTo(new LockHolder("ann", 2, Long.MAX_VALUE));
+        timer.runFor(TimeUnit.DAYS.toMillis(1));
+        assertThat(candidacy.token()).hasValue(2);
+        candidacy.close();
+        assertThat(heard).containsExactly("elected 2", "deposed");
+        assertThat(holder()).isNull();
+    }
+
+    /** Behaves like one of Pando's futures on one of Pando's threads. */
+    private static final class NonBlockingFuture<T> extends CompletableFuture<T> {
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new NonBlockingFuture<>();
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit) {
+            throw new IllegalStateException("This thread must not block.");
+        }
     }
 
     private static final class VirtualTimer implements CandidacyTimer {
@@ -213,21 +307,28 @@ final class CandidacyTest {
         private final Deque<Runnable> answers = new ArrayDeque<>();
         private boolean answersLate;
         private boolean isSilent;
+        private boolean refusesToBlock;
+        private boolean losesResponses;
         private @Nullable RuntimeException failure;
 
         void answer() {
             answersLate = false;
-            answers.forEach(Runnable::run);
-            answers.clear();
+            while (!answers.isEmpty()) {
+                answers.remove().run();
+            }
         }
 
         private CompletableFuture<LockCommand.Result> answered(Supplier<LockCommand.Result> work) {
             if (failure != null) {
                 return CompletableFuture.failedFuture(failure);
             }
-            CompletableFuture<LockCommand.Result> result = new CompletableFuture<>();
+            CompletableFuture<LockCommand.Result> result =
+                    refusesToBlock ? new NonBlockingFuture<>() : new CompletableFuture<>();
             if (!isSilent) {
                 LockCommand.Result found = work.get();
+                if (losesResponses) {
+                    return CompletableFuture.failedFuture(new OutcomeUnknownException("The response was lost."));
+                }
                 answers.add(() -> result.complete(found));
                 if (!answersLate) {
                     answer();

@@ -154,7 +154,7 @@ final class MapMachineTest {
     @Test
     void twoAreTheSameAtEachStep() {
         for (long seed = 0; seed < 20; seed++) {
-            new Twins<>(ReplicatedMap.type("m"), () -> new MapMachine(new WatchOnExecutor(new Deaf(), task -> {})))
+            new Twins<>(ReplicatedMap.type("m"), () -> new MapMachine(new WatchOnExecutor("m", new Deaf(), task -> {})))
                     .run(seed, 400, MapMachineTest::random);
         }
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -152,7 +153,7 @@ final class RecipesSimulationTest {
         void withdraw(Member member) {
             Candidacy candidacy = all.remove(member);
             if (candidacy != null) {
-                candidacy.close();
+                CompletableFuture<?> unused = candidacy.closeAsync();
             }
         }
 

@@ -41,6 +41,12 @@ final class Twins<C, R> {
         for (int step = 0; step < steps; step++) {
             index += 1 + random.nextInt(3);
             timeMs += random.nextBoolean() ? 0 : random.nextInt(20);
+            // Only one twin gets timer calls, as in a cluster of two versions. Both must still agree.
+            assertThat(restored.nextDeadlineMs()).isEqualTo(steady.nextDeadlineMs());
+            if (restored.nextDeadlineMs() <= timeMs) {
+                restored.onDeadline(new ScriptedContext(index, timeMs));
+                assertThat(restored.nextDeadlineMs()).isGreaterThan(timeMs);
+            }
             byte[] command = type.commands().encode(commands.apply(random, index));
             assertThat(apply(steady, command))
                     .as("seed %d, step %d", seed, step)

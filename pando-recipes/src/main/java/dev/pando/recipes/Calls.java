@@ -1,0 +1,61 @@
+package dev.pando.recipes;
+
+import dev.pando.Machine;
+import dev.pando.NotDoneException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Cancellation, interrupt and failure handling for the recipes' calls to their state machines. */
+final class Calls {
+    private Calls() {}
+
+    /**
+     * Converts the result of a call. Unlike with {@code thenApply} alone, cancelling the returned future or completing
+     * it early (as {@code orTimeout} does) cancels the call, which withdraws it if it has not been sent.
+     */
+    static <R, T> CompletableFuture<T> map(CompletableFuture<R> call, Function<R, T> conversion) {
+        CompletableFuture<T> result = call.thenApply(conversion);
+        CompletableFuture<?> unused = result.whenComplete((value, failure) -> call.cancel(false));
+        return result;
+    }
+
+    /**
+     * Submits a command that releases something, even on an interrupted thread, where cleanup code often runs. The
+     * interrupt status is preserved. An interrupt that arrives after the command was sent ends only the wait.
+     */
+    static <C, R> R release(Machine<C, R> machine, C command) {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            while (true) {
+                try {
+                    return machine.submit(command);
+                } catch (NotDoneException e) {
+                    if (!Thread.interrupted()) {
+                        throw e;
+                    }
+                    wasInterrupted = true; // the interrupt withdrew the command, so submit it again
+                }
+            }
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Starts a call, turning an immediate exception into a failed future. */
+    static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Removes the wrapper that a dependent future puts around a failure. */
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+}

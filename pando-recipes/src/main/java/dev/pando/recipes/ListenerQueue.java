@@ -1,0 +1,136 @@
+package dev.pando.recipes;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls an application's listener on the application's executor, in order and one call at a time, however many threads
+ * the executor has. Exceptions from the listener and the executor are logged and never propagate. Thread-safe.
+ *
+ * <p>Each call gets its own executor task, so a single-threaded executor keeps the order between these calls and its
+ * other tasks. A task that finds an earlier call running leaves its own call to that thread and does not block.
+ */
+final class ListenerQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerQueue.class);
+
+    private final String listenerName;
+    private final Executor executor;
+    private final Consumer<Throwable> onFailure;
+
+    // Guarded by this.
+    private final Deque<Call> calls = new ArrayDeque<>();
+    private long lastAdded;
+
+    /** The highest number of a call that may run. All earlier calls may run too. */
+    private long lastDue;
+
+    /** The thread that is calling the listener, or that called it most recently. */
+    private @Nullable Thread thread;
+
+    private boolean isCalling;
+
+    /** Whether the executor has rejected a task and run none since. Only the first such rejection is logged. */
+    private boolean isRejecting;
+
+    /** @param done completes when the call has returned, has thrown, or was lost because the executor rejected it */
+    record Call(long number, Runnable action, CompletableFuture<Void> done) {}
+
+    /**
+     * @param listenerName names the listener in log messages
+     * @param onFailure receives the exceptions of the listener and the executor
+     */
+    ListenerQueue(String listenerName, Executor executor, Consumer<Throwable> onFailure) {
+        this.listenerName = listenerName;
+        this.executor = executor;
+        this.onFailure = onFailure;
+    }
+
+    /** Fixes a call's position in the order. This runs no application code, so the caller may hold a lock. */
+    synchronized Call add(Runnable action) {
+        Call call = new Call(++lastAdded, action, new CompletableFuture<>());
+        calls.add(call);
+        return call;
+    }
+
+    /** Passes an added call to the executor, which may run it inline. */
+    void dispatch(Call call) {
+        try {
+            executor.execute(() -> runThrough(call.number()));
+        } catch (RuntimeException | Error e) {
+            onRejected(call, e);
+        }
+    }
+
+    private void onRejected(Call call, Throwable rejection) {
+        boolean isFirst;
+        synchronized (this) {
+            if (isCalling || !calls.removeLastOccurrence(call)) {
+                lastDue = Math.max(lastDue, call.number()); // the thread of an earlier call makes this one too
+                return;
+            }
+            isFirst = !isRejecting;
+            isRejecting = true;
+        }
+        if (isFirst) {
+            LOG.warn(
+                    "The executor of {} rejected a task. Notifications are lost until it accepts tasks again.",
+                    listenerName,
+                    rejection);
+        }
+        onFailure.accept(rejection);
+        call.done().complete(null);
+    }
+
+    /** Returns whether the current thread is inside a call to the listener. */
+    synchronized boolean isInsideCall() {
+        return isCalling && Thread.currentThread().equals(thread);
+    }
+
+    /**
+     * Makes the waiting calls now if the current thread belongs to the executor. Such a thread must not wait for them,
+     * because it may be the executor's only one.
+     */
+    void runIfOnExecutor() {
+        long number;
+        synchronized (this) {
+            if (!Thread.currentThread().equals(thread)) {
+                return;
+            }
+            number = lastAdded;
+        }
+        runThrough(number);
+    }
+
+    private void runThrough(long number) {
+        synchronized (this) {
+            lastDue = Math.max(lastDue, number);
+            if (isCalling) {
+                return;
+            }
+            isCalling = true;
+            isRejecting = false;
+            thread = Thread.currentThread();
+        }
+        for (Call call = next(); call != null; call = next()) {
+            try {
+                call.action().run();
+            } catch (Throwable e) {
+                LOG.warn("A call to {} threw an exception. Later calls are not affected.", listenerName, e);
+                onFailure.accept(e);
+            }
+            call.done().complete(null);
+        }
+    }
+
+    private synchronized @Nullable Call next() {
+        Call first = calls.peek();
+        isCalling = first != null && first.number() <= lastDue;
+        return isCalling ? calls.remove() : null;
+    }
+}

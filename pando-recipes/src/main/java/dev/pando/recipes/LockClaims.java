@@ -1,0 +1,124 @@
+package dev.pando.recipes;
+
+import dev.pando.ClosedException;
+import dev.pando.MachineHaltedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks a candidate's attempts to acquire its lock until each has failed or its lock is released. Only retries use the
+ * timer, so a release works while a listener blocks the timer thread. Thread-safe.
+ */
+final class LockClaims {
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long MAX_RETRY_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final ReplicatedLock locks;
+    private final String name;
+    private final long retryPeriodNanos;
+    private final CandidacyTimer timer;
+    private final Consumer<Throwable> onFailure;
+
+    // Guarded by this.
+    private final List<Claim> unsettled = new ArrayList<>();
+    private boolean isClosed;
+
+    /** @param onFailure receives the error of a release that is not retried */
+    LockClaims(
+            ReplicatedLock locks, String name, long leaseNanos, CandidacyTimer timer, Consumer<Throwable> onFailure) {
+        this.locks = locks;
+        this.name = name;
+        this.retryPeriodNanos = Math.min(leaseNanos, MAX_RETRY_PERIOD_NANOS);
+        this.timer = timer;
+        this.onFailure = onFailure;
+    }
+
+    /** Registers an attempt that is about to be sent. Returns null after {@link #releaseAll}. */
+    synchronized @Nullable Claim open() {
+        if (isClosed) {
+            return null;
+        }
+        Claim claim = new Claim();
+        unsettled.add(claim);
+        return claim;
+    }
+
+    /** Releases all claims and allows no more. The future completes when all are settled. */
+    CompletableFuture<Void> releaseAll() {
+        List<Claim> claims;
+        synchronized (this) {
+            isClosed = true;
+            claims = List.copyOf(unsettled);
+        }
+        claims.forEach(Claim::release);
+        return CompletableFuture.allOf(
+                claims.stream().map(claim -> claim.settled).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private synchronized void forget(Claim claim) {
+        unsettled.remove(claim);
+    }
+
+    /** One attempt, and the lock if the attempt acquires it. */
+    final class Claim {
+        private static final long NO_TOKEN = 0;
+
+        private final CompletableFuture<Long> token = new CompletableFuture<>();
+        private final CompletableFuture<Void> settled = new CompletableFuture<>();
+        private final AtomicBoolean isReleasing = new AtomicBoolean();
+
+        private Claim() {}
+
+        /** @param attempt the result, or null if the attempt failed */
+        void onResponse(@Nullable LockAttempt attempt) {
+            token.complete(
+                    attempt != null && attempt.acquired() ? attempt.holder().token() : NO_TOKEN);
+        }
+
+        /**
+         * Releases the lock if the attempt acquires it. An attempt in flight is awaited rather than cancelled: if it
+         * was already sent, cancelling would lose the token.
+         */
+        void release() {
+            if (!isReleasing.getAndSet(true)) {
+                CompletableFuture<?> unused = token.thenAccept(acquired -> {
+                    if (acquired == NO_TOKEN) {
+                        settle();
+                    } else {
+                        unlock(acquired, timer.nanoTime());
+                    }
+                });
+            }
+        }
+
+        private void unlock(long acquired, long beginNanos) {
+            CompletableFuture<?> unused = Calls.start(() -> locks.unlockAsync(name, acquired))
+                    .whenComplete((wasHeld, failure) -> {
+                        if (failure == null) {
+                            settle();
+                        } else if (isRetried(Calls.cause(failure), beginNanos)) {
+                            timer.after(RETRY_NANOS, () -> unlock(acquired, beginNanos));
+                        } else {
+                            onFailure.accept(Calls.cause(failure));
+                            settle();
+                        }
+                    });
+        }
+
+        /** A command for a halted state machine is already in the log, so it needs no retry. */
+        private boolean isRetried(Throwable failure, long beginNanos) {
+            return !(failure instanceof ClosedException || failure instanceof MachineHaltedException)
+                    && timer.nanoTime() - beginNanos < retryPeriodNanos;
+        }
+
+        private void settle() {
+            forget(this);
+            settled.complete(null);
+        }
+    }
+}

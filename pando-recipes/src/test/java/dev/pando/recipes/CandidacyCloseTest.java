@@ -1,0 +1,122 @@
+package dev.pando.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Member;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.PandoClient;
+import dev.pando.Raft;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Closes candidacies on real threads, against a real member. */
+@Timeout(60)
+final class CandidacyCloseTest {
+    private final Member member =
+            LeaderElection.register(Raft.options().ephemeral(), "elections").start("127.0.0.1:0");
+    private final PandoClient client = PandoClient.connect(List.of(member.self().address()));
+    private final LeaderElection elections = LeaderElection.of(client, "elections");
+    private final ExecutorService oneThread = Executors.newSingleThreadExecutor();
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+    @AfterEach
+    void close() {
+        oneThread.shutdown();
+        client.close();
+        member.close();
+    }
+
+    private String leader() {
+        return LeaderElection.of(member, "elections")
+                .leader("e")
+                .map(LockHolder::owner)
+                .orElse("vacant");
+    }
+
+    private Candidacy run(Executor executor, Runnable whenElected) {
+        ElectionListener listener = new ElectionListener() {
+            @Override
+            public void elected(long token) {
+                whenElected.run();
+                events.add("elected");
+            }
+
+            @Override
+            public void deposed() {
+                events.add("deposed while " + leader());
+            }
+        };
+        return elections.run("e", "ann", Long.MAX_VALUE, listener, executor);
+    }
+
+    private Candidacy elected() throws InterruptedException {
+        Candidacy candidacy = run(oneThread, () -> {});
+        assertThat(events.take()).isEqualTo("elected");
+        return candidacy;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void closeNotifiesAndThenReleasesBeforeReturning(boolean isInterrupted) throws InterruptedException {
+        Candidacy candidacy = elected();
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+        candidacy.close();
+        assertThat(Thread.interrupted()).isEqualTo(isInterrupted);
+        assertThat(events).containsExactly("deposed while ann");
+        client.close();
+        assertThat(leader()).isEqualTo("vacant");
+        assertThat(candidacy.trouble()).isEmpty();
+    }
+
+    @Test
+    void closeReleasesAnAttemptInFlight() {
+        run(oneThread, () -> {}).close();
+        client.close();
+        assertThat(leader()).isEqualTo("vacant");
+    }
+
+    @Test
+    void closeOnTheExecutorsOnlyThreadDoesNotWaitForItself() throws Exception {
+        Candidacy candidacy = elected();
+        oneThread
+                .submit(() -> {
+                    candidacy.close();
+                    events.add("closed while " + leader());
+                })
+                .get();
+        assertThat(events).containsExactly("deposed while ann", "closed while vacant");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theListenerCanClose(boolean isInline) throws InterruptedException {
+        CompletableFuture<Candidacy> candidacy = new CompletableFuture<>();
+        candidacy.complete(run(isInline ? Runnable::run : oneThread, () -> {
+            candidacy.join().close();
+            events.add("closed while " + leader());
+        }));
+        assertThat(List.of(events.take(), events.take(), events.take()))
+                .containsExactly("closed while vacant", "elected", "deposed while vacant");
+    }
+
+    @Test
+    void closeWithoutAClusterReturnsAndReportsTheTimeout() throws InterruptedException {
+        Candidacy candidacy = elected();
+        member.close();
+        candidacy.close();
+        assertThat(candidacy.isElected()).isFalse();
+        assertThat(candidacy.trouble()).containsInstanceOf(OutcomeUnknownException.class);
+    }
+}
