@@ -146,7 +146,8 @@ public final class Candidacy implements AutoCloseable {
 
     /**
      * Withdraws the candidacy and releases its lock before returning, so that the next leader need not wait for the
-     * lease to expire. This method is idempotent. It works on an interrupted thread, and preserves the interrupt status.
+     * lease to expire. This method is idempotent. It works on an interrupted thread, and preserves the interrupt
+     * status.
      *
      * <p>A leader first waits up to 10 s for {@link ElectionListener#deposed} to return. If the listener itself calls
      * this method, the lock is released at once, and {@code deposed} follows the current call.
@@ -155,8 +156,8 @@ public final class Candidacy implements AutoCloseable {
      * says so, and the release continues while the member or client is open. A lock acquired by an attempt with an
      * unknown outcome cannot be released, but expires within 10 s.
      *
-     * @throws IllegalStateException if this method would have to wait on one of Pando's own threads. The candidacy still
-     *     ends, as with {@link #closeAsync}
+     * @throws IllegalStateException if this method would have to wait on one of Pando's own threads. The candidacy
+     *     still ends, as with {@link #closeAsync}
      */
     @Override
     public void close() {

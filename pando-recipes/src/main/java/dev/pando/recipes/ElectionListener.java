@@ -18,7 +18,8 @@ public interface ElectionListener {
 
     /**
      * Called when the candidate stops leading because its lease expired or was about to, or because it was closed. The
-     * lock is released when this method returns; see {@link Candidacy#close} for the exceptions. The candidacy continues unless it was closed.
+     * lock is released when this method returns; see {@link Candidacy#close} for the exceptions. The candidacy
+     * continues unless it was closed.
      */
     void deposed();
 }

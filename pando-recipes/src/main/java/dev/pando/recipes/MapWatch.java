@@ -4,8 +4,8 @@ import java.util.Optional;
 
 /**
  * Receives the changes that a member applies to its {@link ReplicatedMap}, in order. Calls never overlap. An
- * exception from a call is logged and affects nothing else. After a restart, changes are delivered again from the latest
- * snapshot, or from the start of the log if there is none.
+ * exception from a call is logged and affects nothing else. After a restart, changes are delivered again from the
+ * latest snapshot, or from the start of the log if there is none.
  */
 public interface MapWatch {
 

@@ -13,9 +13,9 @@
  * once.
  *
  * <p>Cancelling a future withdraws its call if the call has not been sent, unless it goes through a
- * {@link dev.pando.ClientSession}. Otherwise it only stops the wait: a lock or item that the call acquires is held until
- * its lease ends. Methods that release something ({@code unlock}, {@code done}, {@code giveBack}, {@code remove} and
- * {@code close}) work on an interrupted thread and preserve its interrupt status.
+ * {@link dev.pando.ClientSession}. Otherwise it only stops the wait: a lock or item that the call acquires is held
+ * until its lease ends. Methods that release something ({@code unlock}, {@code done}, {@code giveBack}, {@code remove}
+ * and {@code close}) work on an interrupted thread and preserve its interrupt status.
  *
  * <p>Durations are in milliseconds of replicated time ({@link dev.pando.CommandContext#timeMs}), which stops while the
  * cluster has no leader. Keys and leases expire on time even if the cluster is idle, once it runs at protocol level 2.

@@ -1,12 +1,15 @@
 package dev.pando.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pando.Member;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -44,7 +47,11 @@ final class CandidacyCloseTest {
     }
 
     private Candidacy run(Executor executor, Runnable whenElected) {
-        ElectionListener listener = new ElectionListener() {
+        return elections.run("e", "ann", Long.MAX_VALUE, listener(whenElected), executor);
+    }
+
+    private ElectionListener listener(Runnable whenElected) {
+        return new ElectionListener() {
             @Override
             public void elected(long token) {
                 whenElected.run();
@@ -56,7 +63,6 @@ final class CandidacyCloseTest {
                 events.add("deposed while " + leader());
             }
         };
-        return elections.run("e", "ann", Long.MAX_VALUE, listener, executor);
     }
 
     private Candidacy elected() throws InterruptedException {
@@ -109,6 +115,32 @@ final class CandidacyCloseTest {
         }));
         assertThat(List.of(events.take(), events.take(), events.take()))
                 .containsExactly("closed while vacant", "elected", "deposed while vacant");
+    }
+
+    @Test
+    void closeOnTheStateMachineThreadFailsAtOnceAndStillReleases() throws InterruptedException {
+        CompletableFuture<Candidacy> candidacy = new CompletableFuture<>();
+        CompletableFuture<Optional<Throwable>> thrown = new CompletableFuture<>();
+        MapWatch closing = new MapWatch() {
+            @Override
+            public void changed(String key, Optional<MapValue> value) {
+                thrown.complete(Optional.ofNullable(catchThrowable(candidacy.join()::close)));
+            }
+
+            @Override
+            public void replaced() {}
+        };
+        RaftOptions options = LeaderElection.register(Raft.options().ephemeral(), "elections");
+        try (Member own =
+                ReplicatedMap.register(options, "map", closing, Runnable::run).start("127.0.0.1:0")) {
+            LeaderElection local = LeaderElection.of(own, "elections");
+            candidacy.complete(local.run("e", "ann", 60_000, listener(() -> {}), oneThread));
+            assertThat(events.take()).isEqualTo("elected");
+            ReplicatedMap.of(own, "map").put("stop", new byte[0]);
+            assertThat(thrown.join()).containsInstanceOf(IllegalStateException.class);
+            candidacy.join().closeAsync().join();
+            assertThat(local.leader("e")).isEmpty();
+        }
     }
 
     @Test
