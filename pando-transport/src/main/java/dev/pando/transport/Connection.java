@@ -27,6 +27,14 @@ public interface Connection {
     /** Bytes that are queued and not yet handed to the network. */
     long queuedBytes();
 
+    /**
+     * Returns a counter that advances while data crosses a slow link in either direction, even if no packet is complete
+     * yet. It stands still on an idle connection, and when the peer stops reading. Only its changes have a meaning.
+     */
+    default long transferProgress() {
+        return 0;
+    }
+
     /** Returns the peer's address, for use in messages. */
     String remoteAddress();
 

@@ -15,12 +15,26 @@ public sealed interface Verdict {
      * @param maxEntryBytes its payload size limit
      * @param incarnation a random number generated when its process started
      * @param priority its leader priority, 0 to 100
+     * @param electionTimeoutMs its election timeout, or 0 if it does not state one
      */
-    record Welcome(int level, ClusterId cluster, MemberId member, int maxEntryBytes, long incarnation, int priority)
+    record Welcome(
+            int level,
+            ClusterId cluster,
+            MemberId member,
+            int maxEntryBytes,
+            long incarnation,
+            int priority,
+            int electionTimeoutMs)
             implements Verdict {
+        /** Creates a welcome that does not state the election timeout. */
+        public Welcome(
+                int level, ClusterId cluster, MemberId member, int maxEntryBytes, long incarnation, int priority) {
+            this(level, cluster, member, maxEntryBytes, incarnation, priority, 0);
+        }
+
         /** Returns a copy with the agreed protocol level. */
         public Welcome atLevel(int agreed) {
-            return new Welcome(agreed, cluster, member, maxEntryBytes, incarnation, priority);
+            return new Welcome(agreed, cluster, member, maxEntryBytes, incarnation, priority, electionTimeoutMs);
         }
     }
 

@@ -62,7 +62,8 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                         target.self(),
                         target.config().maxEntryBytes(),
                         incarnation,
-                        target.config().options().priority());
+                        target.config().options().priority(),
+                        target.config().electionTimeoutMs());
     }
 
     private static Verdict.@Nullable Refusal check(RaftNode target, Hello hello) {

@@ -17,6 +17,9 @@ public final class FrameInput {
     /** A frame up to this size is allocated in full, whatever the peer has sent so far. */
     private static final int INITIAL_FRAME_BYTES = 64 << 10;
 
+    /** How long the reader waits in the middle of frames between two calls of {@link #onSlowFrame}. */
+    private static final long SLOW_FRAME_NANOS = 10_000_000;
+
     private InputStream stream;
     private byte[] buffer;
     private final byte[] lengthField = new byte[FrameCodec.LENGTH_BYTES];
@@ -32,6 +35,12 @@ public final class FrameInput {
 
     private volatile boolean waiting;
 
+    private Runnable onSlowFrame = () -> {};
+    private boolean isInFrame;
+
+    /** The time spent waiting in the middle of frames since {@link #onSlowFrame} was last called. */
+    private long slowNanos;
+
     public FrameInput(InputStream stream, int bufferBytes) {
         this.stream = stream;
         this.buffer = new byte[bufferBytes];
@@ -42,6 +51,11 @@ public final class FrameInput {
      */
     public long waitingNanos() {
         return waiting ? System.nanoTime() - waitingSinceNanos : 0; // in this order: the time is set before the flag
+    }
+
+    /** Sets an action that the reading thread runs repeatedly while frames arrive slowly, in parts. */
+    public void onSlowFrame(Runnable action) {
+        onSlowFrame = action;
     }
 
     /** Switches to another stream and buffer size, keeping the bytes already read. */
@@ -84,7 +98,10 @@ public final class FrameInput {
             throw new WireFormatException("A frame declares a length of " + Integer.toUnsignedString(length)
                     + " bytes; from " + FrameCodec.HEADER_BYTES + " to " + maxBytes + " are allowed.");
         }
-        return body(length);
+        isInFrame = true;
+        byte[] frame = body(length);
+        isInFrame = false;
+        return frame;
     }
 
     private byte[] body(int length) throws IOException {
@@ -139,9 +156,20 @@ public final class FrameInput {
         try {
             int count = stream.read(target, offset, length);
             received += Math.max(0, count);
+            if (isInFrame && count > 0) {
+                onPartReceived();
+            }
             return count;
         } finally {
             waiting = false;
+        }
+    }
+
+    private void onPartReceived() {
+        slowNanos += System.nanoTime() - waitingSinceNanos;
+        if (slowNanos >= SLOW_FRAME_NANOS) {
+            slowNanos = 0;
+            onSlowFrame.run();
         }
     }
 }

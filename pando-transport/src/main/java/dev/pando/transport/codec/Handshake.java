@@ -59,6 +59,9 @@ public final class Handshake {
                 out.u32(welcome.maxEntryBytes());
                 out.u64(welcome.incarnation());
                 out.u8(welcome.priority());
+                if (welcome.electionTimeoutMs() != 0) {
+                    out.u32(welcome.electionTimeoutMs());
+                }
             });
         }
         Verdict.Refusal rejection = (Verdict.Refusal) verdict;
@@ -123,8 +126,14 @@ public final class Handshake {
     }
 
     private static Verdict.Welcome welcome(Hello hello, Input in) throws WireFormatException {
-        Verdict.Welcome welcome =
-                new Verdict.Welcome(in.u16(), in.cluster(), in.member(), maxEntryBytes(in), in.i64(), in.u8());
+        Verdict.Welcome welcome = new Verdict.Welcome(
+                in.u16(),
+                in.cluster(),
+                in.member(),
+                maxEntryBytes(in),
+                in.i64(),
+                in.u8(),
+                in.remaining() < Integer.BYTES ? 0 : in.u31());
         if (welcome.level() < hello.minLevel() || welcome.level() > hello.maxLevel()) {
             throw new WireFormatException("The peer chose protocol level " + welcome.level() + "; "
                     + levels(hello.minLevel(), hello.maxLevel()) + " had been offered.");

@@ -18,13 +18,18 @@ final class ChannelStreams implements AutoCloseable {
     private static final int TRANSFER_BYTES = 128 << 10;
 
     private final SocketChannel channel;
+    private final Runnable onDrained;
     private final Selector readable;
     private final Selector writable;
     private final InputStream input = new Input();
     private final NonBlockingOutput output = new Output();
 
-    /** @param channel a connected channel, which is switched to non-blocking mode */
-    ChannelStreams(SocketChannel channel) throws IOException {
+    /**
+     * @param channel a connected channel, which is switched to non-blocking mode
+     * @param onDrained run by the writing thread whenever the socket's buffer was full and accepts data again
+     */
+    ChannelStreams(SocketChannel channel, Runnable onDrained) throws IOException {
+        this.onDrained = onDrained;
         this.channel = channel;
         this.readable = Selector.open();
         try {
@@ -138,10 +143,15 @@ final class ChannelStreams implements AutoCloseable {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length);
+            boolean wasFull = false;
             while (rest.hasRemaining()) {
-                if (uninterrupted(() -> channel.write(rest)) == 0) {
+                boolean isFull = uninterrupted(() -> channel.write(rest)) == 0;
+                if (isFull) {
                     await(writable);
+                } else if (wasFull) {
+                    onDrained.run();
                 }
+                wasFull = isFull;
             }
         }
     }

@@ -53,6 +53,7 @@ final class TcpConnection implements Connection {
     private final TransportContext context;
     private final String remoteAddress;
     private final SendQueue queue;
+    private final TransferProgress progress;
     private final ReentrantLock lock = new ReentrantLock();
 
     /** Changed only under the lock. */
@@ -69,6 +70,7 @@ final class TcpConnection implements Connection {
         this.context = context;
         this.remoteAddress = remoteAddress;
         this.queue = new SendQueue(context.options().sendQueueBytes());
+        this.progress = new TransferProgress(context.options().keepaliveInterval(), System.nanoTime());
     }
 
     /**
@@ -100,7 +102,7 @@ final class TcpConnection implements Connection {
      */
     void open(Socket attached, @Nullable TlsStreams tls, FrameInput in, int maxFrameBytes) throws IOException {
         SocketChannel channel = attached.getChannel();
-        ChannelStreams streams = channel == null ? null : new ChannelStreams(channel);
+        ChannelStreams streams = channel == null ? null : new ChannelStreams(channel, progress::advance);
         InputStream input = streams == null ? attached.getInputStream() : streams.input();
         OutputStream output = streams == null ? attached.getOutputStream() : streams.output();
 
@@ -110,6 +112,10 @@ final class TcpConnection implements Connection {
             output = tls.output();
         }
         in.switchTo(input, READ_BUFFER_BYTES);
+        in.onSlowFrame(() -> {
+            progress.advance();
+            queue.offerKeepalive(); // reports the progress to the sender
+        });
         ConnectionWriter writer = new ConnectionWriter(queue, output);
         Duration interval = context.options().keepaliveInterval().dividedBy(2);
         TransportTimer.Task livenessCheck = context.timer().every(interval, this::checkLiveness);
@@ -142,7 +148,9 @@ final class TcpConnection implements Connection {
                 context.traffic().received(FrameCodec.LENGTH_BYTES + frame.length);
                 FrameCodec.Frame decoded = FrameCodec.decode(frame);
                 Packet packet = decoded.packet();
-                if (packet != null && state == State.OPEN) {
+                if (packet == null) {
+                    progress.onKeepalive(System.nanoTime());
+                } else if (state == State.OPEN) {
                     handler.received(this, decoded.group(), packet);
                 }
             }
@@ -314,6 +322,11 @@ final class TcpConnection implements Connection {
     @Override
     public long queuedBytes() {
         return queue.queuedBytes();
+    }
+
+    @Override
+    public long transferProgress() {
+        return progress.count();
     }
 
     @Override

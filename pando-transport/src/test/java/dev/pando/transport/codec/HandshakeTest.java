@@ -35,6 +35,16 @@ final class HandshakeTest {
     }
 
     @Test
+    void aWelcomeStatesTheElectionTimeoutAfterTheFieldsThatOlderVersionsRead() throws WireFormatException {
+        Verdict.Welcome welcome = new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7, 300);
+        byte[] content = content(Handshake.encode(welcome));
+
+        assertThat(Handshake.decodeVerdict(OFFER, content)).isEqualTo(welcome);
+        assertThat(Arrays.copyOf(content, content.length - Integer.BYTES))
+                .isEqualTo(content(Handshake.encode(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7))));
+    }
+
+    @Test
     void fieldsThatALaterVersionAddsAreIgnored() throws WireFormatException {
         for (Hello hello : Samples.hellos().values()) {
             byte[] content = content(Handshake.encode(hello));

@@ -30,7 +30,7 @@ final class ChannelStreamsTest {
             near = SocketChannel.open(server.getLocalAddress());
             far = server.accept();
         }
-        streams = new ChannelStreams(near);
+        streams = new ChannelStreams(near, () -> {});
     }
 
     @AfterEach
