@@ -15,6 +15,9 @@ import java.util.concurrent.CompletableFuture;
  * member when its connection is lost, and uses a session so that each payload takes effect once, however often it is
  * retried. All methods are thread-safe.
  *
+ * <p>The client leaves a member that is unresponsive or cut off from the leader within two election timeouts. It stays
+ * connected while idle and follows membership changes, so it outlives the members that it was given.
+ *
  * <p>The session expires after 15 minutes of inactivity, measured in replicated time, which does not advance while
  * nothing is appended. An open client that can reach the cluster keeps its session alive by appending a small entry
  * after every five idle minutes. A client whose session has expired continues in a new one.
@@ -105,8 +108,8 @@ public interface PandoClient extends AutoCloseable {
     <C, R> Machine<C, R> machine(MachineType<C, R> type);
 
     /**
-     * Streams committed entries from one member, starting at an index. If that member is lost, the stream fails over to
-     * another one, with no timeout.
+     * Streams committed entries from one member, starting at an index. If that member is lost, unresponsive or cut off
+     * from the leader, the stream fails over to another one, with no timeout.
      *
      * @param fromIndex the first index to deliver, 1 or more
      * @param follow whether to wait for more entries at the end of the log. If false, at the end of the log
@@ -137,8 +140,8 @@ public interface PandoClient extends AutoCloseable {
     Status status();
 
     /**
-     * Asks the member that this client is, or was last, connected to to leave its cluster, and waits until it has left.
-     * The request never fails over to another member.
+     * Asks the member that this client last used, or else first connected to, to leave its cluster, and waits until it
+     * has left. The request never fails over to another member.
      *
      * @throws NotDoneException if the member cannot leave, or the request could not be sent
      * @throws OutcomeUnknownException if the request was sent but is not confirmed within 90 s, or the thread is

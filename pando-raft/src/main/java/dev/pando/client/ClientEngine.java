@@ -163,10 +163,10 @@ final class ClientEngine implements FailoverConnection.Owner {
         return tail.listener();
     }
 
-    /** Makes the member that the client is, or was last, connected to leave its cluster. */
+    /** Makes the member that the client last used leave its cluster. A failover while idle does not change it. */
     CompletableFuture<@Nullable Void> leave() {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> left) -> {
-            FailoverConnection.Peer peer = connection.peer();
+            FailoverConnection.Peer peer = connection.lastUsed();
             if (peer == null) {
                 left.completeExceptionally(new NotDoneException(
                         "The client has not connected to any member yet, so no member was asked to leave."));

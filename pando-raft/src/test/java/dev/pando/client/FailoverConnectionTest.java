@@ -173,13 +173,13 @@ class FailoverConnectionTest {
     }
 
     @Test
-    void anIdleClientIsNotBusyReconnecting() {
+    void anIdleClientReconnectsToOneMember() {
         ClientEngine client = world.connected(world.a);
         world.pass(seconds(1));
         world.a.dropConnections();
         world.pass(seconds(60));
         assertThat(world.a.connections() + world.b.connections() + world.c.connections())
-                .isZero();
+                .isOne();
 
         world.await(client.status(seconds(10)));
     }

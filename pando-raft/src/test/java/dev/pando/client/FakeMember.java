@@ -36,6 +36,9 @@ final class FakeMember implements Transport.Acceptor {
     private volatile Script script = (connection, packet) -> false;
     private volatile ClusterId greetsAs;
     private volatile boolean asksForCluster = true;
+    private volatile int electionTimeoutMs;
+    private volatile @Nullable MemberId leader;
+    private final AtomicLong handshakes = new AtomicLong();
     private volatile Verdict.@Nullable Refusal refusal;
 
     /** What it does instead of answering as it should. */
@@ -47,6 +50,7 @@ final class FakeMember implements Transport.Acceptor {
     FakeMember(FakeCluster cluster, int number, String address) {
         this.cluster = cluster;
         this.id = new MemberId(number, number);
+        this.leader = id;
         this.address = address;
         this.greetsAs = cluster.id();
     }
@@ -89,6 +93,19 @@ final class FakeMember implements Transport.Acceptor {
         script = (connection, packet) -> false;
     }
 
+    void stateElectionTimeout(int ms) {
+        electionTimeoutMs = ms;
+    }
+
+    /** Sets the leader that its status names, initially itself; null for none. */
+    void follow(@Nullable FakeMember other) {
+        leader = other == null ? null : other.id;
+    }
+
+    long handshakes() {
+        return handshakes.get();
+    }
+
     void greetAs(ClusterId other) {
         greetsAs = other;
     }
@@ -117,6 +134,7 @@ final class FakeMember implements Transport.Acceptor {
 
     @Override
     public Verdict greet(Hello hello) {
+        handshakes.incrementAndGet();
         Verdict.Refusal no = refusal;
         if (no != null) {
             return no;
@@ -132,7 +150,7 @@ final class FakeMember implements Transport.Acceptor {
         if (hello.expected() != null && !hello.expected().equals(id)) {
             return new Verdict.Refusal(Verdict.Code.OTHER_MEMBER, "This is another member.");
         }
-        return new Verdict.Welcome(Hello.LEVEL, greetsAs, id, MAX_ENTRY_BYTES, 1, 0);
+        return new Verdict.Welcome(Hello.LEVEL, greetsAs, id, MAX_ENTRY_BYTES, 1, 0, electionTimeoutMs);
     }
 
     @Override
@@ -167,11 +185,11 @@ final class FakeMember implements Transport.Acceptor {
                 cluster.id(),
                 id,
                 FakeCluster.TERM,
-                id,
+                leader,
                 last,
                 last,
                 last,
-                true,
+                leader != null,
                 rosterIndex,
                 1,
                 members,

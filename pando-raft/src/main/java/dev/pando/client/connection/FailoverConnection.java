@@ -12,7 +12,7 @@ import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.time.Duration;
-import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -20,32 +20,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains a client's connection to one member at a time, for as long as its {@link Owner} needs one. It fails over to
- * the next address when the connection is lost or rejected, or when the member stays unresponsive while a response is
- * due. Runs on the client's event loop.
+ * Maintains a client's connection to one member at a time, from its first use until it is closed. It stays connected
+ * while idle, so that it learns of every membership change. It fails over to the next address when the connection is
+ * lost or rejected, or when {@link MemberMonitor} finds the member unresponsive. It leaves a leaderless member as soon
+ * as {@link MemberSearch} finds one that has a leader. Runs on the client's event loop.
  */
 public final class FailoverConnection {
-    /** The request id of {@link #PING_PACKET}, and of the status that a member pushes when its roster changes. */
+    /** The request id of pings and leader checks, and of the status that a member pushes when its roster changes. */
     public static final long PING = 0;
 
     /**
-     * Sent on each new connection and to unresponsive members; the reply also lists the other members' addresses. It is
+     * Sent periodically on each connection; the reply also lists the other members' addresses. It is
      * marked as forwarded so that the member responds immediately instead of asking its leader.
      */
-    private static final Packet PING_PACKET = new Packet.Status(PING, true);
+    static final Packet PING_PACKET = new Packet.Status(PING, true);
 
     private static final Logger LOG = LoggerFactory.getLogger(FailoverConnection.class);
-    private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long PING_AFTER_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long UNRESPONSIVE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(6);
-    private static final long INITIAL_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_INITIAL_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    /** How much longer an idle client backs off than one with pending work. */
+    private static final int IDLE_BACKOFF_FACTOR = 4;
 
     private final EventLoop loop;
     private final Transport transport;
     private final KnownAddresses addresses;
     private final Owner owner;
     private final Backoff backoff;
+    private final MemberSearch search;
 
     /** The connection that is open or opening, or null if there is none. */
     private @Nullable Attempt current;
@@ -53,7 +55,16 @@ public final class FailoverConnection {
     /** Set during the back-off before the next connection attempt. */
     private EventLoop.@Nullable Timer backoffTimer;
 
+    /** Whether the back-off began while the owner was idle. New work then ends it. */
+    private boolean isIdleBackoff;
+
     private @Nullable Peer peer;
+
+    /** The member that the owner last had work for. */
+    private @Nullable Peer lastUsed;
+
+    /** The timeout of the latest connection's monitor, which is normally the cluster's election timeout. */
+    private long memberTimeoutNanos = MemberMonitor.DEFAULT_ELECTION_TIMEOUT_NANOS;
 
     /** The address to try next, or null for the one after the last tried. */
     private @Nullable String preferred;
@@ -68,8 +79,8 @@ public final class FailoverConnection {
     /** The user of the connection. Called on the loop. */
     public interface Owner {
         /**
-         * Returns whether a response is due or there is something to send. While true, the connection is kept open and
-         * the member must stay responsive.
+         * Returns whether a response is due or there is something to send. While false, the member may be pinged less
+         * often, and back-offs are longer.
          */
         boolean needsConnection();
 
@@ -101,6 +112,7 @@ public final class FailoverConnection {
         this.addresses = addresses;
         this.owner = owner;
         this.backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1), random);
+        this.search = new MemberSearch(loop, transport, addresses, this::onAlternativeFound);
     }
 
     /** Sets the address to try first, instead of the first configured one. */
@@ -108,15 +120,17 @@ public final class FailoverConnection {
         preferred = address;
     }
 
-    /** Starts connecting, unless a connection is open or an attempt is in progress or scheduled. */
+    /** Announces new work. Starts connecting, unless a connection is open or an attempt is in progress or scheduled. */
     public void ensureConnected() {
-        if (!closed && current == null && backoffTimer == null) {
+        if (current != null) {
+            current.wake();
+        } else if (!closed && (backoffTimer == null || isIdleBackoff)) {
             connect();
         }
     }
 
     public boolean isUp() {
-        return current != null && current.isUp;
+        return current != null && current.monitor != null;
     }
 
     /** Returns the member that was connected most recently, or null before the first connection. */
@@ -124,10 +138,31 @@ public final class FailoverConnection {
         return peer;
     }
 
+    /**
+     * Returns the member that was connected when the owner last had work, or null before that. Unlike {@link #peer}, it
+     * does not change when an idle connection fails over.
+     */
+    public @Nullable Peer lastUsed() {
+        return lastUsed;
+    }
+
+    /**
+     * Returns whether a response is overdue on the open connection. The timeout restarts whenever a slow transfer makes
+     * progress, since the request or its response may be part of that transfer or queued behind it.
+     *
+     * @param sinceNanos when the wait began, on the loop's clock
+     */
+    public boolean isOverdue(long sinceNanos, long timeoutNanos) {
+        MemberMonitor monitor = current == null ? null : current.monitor;
+        return monitor != null && Math.min(loop.nanoTime() - sinceNanos, monitor.nanosSinceTransfer()) >= timeoutNanos;
+    }
+
     /** Sends a packet now or not at all. Returns false if the connection is down or its send queue is full. */
     public boolean send(Packet packet) {
         Attempt attempt = current;
-        return attempt != null && attempt.isUp && attempt.connection().send(0, packet);
+        return attempt != null
+                && attempt.monitor != null
+                && attempt.connection().send(0, packet);
     }
 
     /** Returns the number of bytes queued and not yet written to the network. */
@@ -150,13 +185,17 @@ public final class FailoverConnection {
             backoffTimer.cancel();
         }
         if (current != null) {
-            current.cancelTimer();
+            current.stop();
             current.connection().close();
             current = null;
         }
     }
 
     private void connect() {
+        if (backoffTimer != null) {
+            backoffTimer.cancel();
+            backoffTimer = null;
+        }
         String address = nextAddress();
         lastTried = address;
         Attempt attempt = new Attempt(address);
@@ -170,23 +209,32 @@ public final class FailoverConnection {
         if (address != null) {
             return address;
         }
-        List<String> all = addresses.all();
-        return all.get((all.indexOf(lastTried) + 1) % all.size());
+        return addresses.next(lastTried, peer == null ? null : peer.id(), consecutiveFailures);
+    }
+
+    /** Pings the leaderless member once more before leaving it, since an election may just have ended. */
+    private void onAlternativeFound(String address) {
+        Attempt attempt = current;
+        if (attempt != null && attempt.monitor != null && attempt.alternative == null) {
+            attempt.alternative = address;
+            attempt.monitor.ping();
+        }
     }
 
     /** Handles a connection that closed or failed to open. */
     private void onClosed(Attempt attempt, CloseReason reason) {
         LOG.debug("No connection to {}: {}", attempt.address, reason.detail());
-        attempt.cancelTimer();
+        attempt.stop();
         current = null;
         consecutiveFailures++;
         addresses.recordFailure(attempt.address, reason);
-        if (attempt.isUp) {
+        if (attempt.monitor != null) {
+            memberTimeoutNanos = attempt.monitor.timeoutNanos();
             owner.onDisconnected();
         } else {
             owner.onConnectFailed();
         }
-        if (!closed && current == null && backoffTimer == null && owner.needsConnection()) {
+        if (!closed && current == null && backoffTimer == null) {
             tryNextAddress();
         }
     }
@@ -197,38 +245,38 @@ public final class FailoverConnection {
             connect();
             return;
         }
-        backoffTimer = loop.schedule(backoff.nextDelayNanos(), () -> {
-            backoffTimer = null;
-            if (owner.needsConnection()) {
-                connect();
-            }
-        });
+        isIdleBackoff = !owner.needsConnection();
+        backoffTimer =
+                loop.schedule(backoff.nextDelayNanos() * (isIdleBackoff ? IDLE_BACKOFF_FACTOR : 1), this::connect);
     }
 
-    private long connectTimeoutNanos() {
-        int rounds = consecutiveFailures / addresses.all().size();
-        return Math.min(MAX_CONNECT_TIMEOUT_NANOS, INITIAL_CONNECT_TIMEOUT_NANOS << Math.min(rounds, 8));
+    /** Returns 1.5 election timeouts, doubled for each round in which all addresses have failed. */
+    private static long connectTimeoutNanos(long electionTimeoutNanos, long rounds) {
+        long initialNanos = Math.min(MAX_INITIAL_CONNECT_TIMEOUT_NANOS, electionTimeoutNanos * 3 / 2);
+        return Math.min(MAX_CONNECT_TIMEOUT_NANOS, initialNanos << Math.min(rounds, 8));
     }
 
     /** One connection, from dialling until it closes. Callbacks from transport threads are passed to the loop. */
-    private final class Attempt implements ConnectionHandler {
+    private final class Attempt implements ConnectionHandler, MemberMonitor.Listener {
         private final String address;
         private @Nullable Connection connection;
-        private boolean isUp;
-        private EventLoop.@Nullable Timer timer;
+        private EventLoop.@Nullable Timer connectTimer;
+        private final long startNanos = loop.nanoTime();
 
-        /** When a packet was last received, or the owner started waiting for one. */
-        private long lastActivityNanos;
+        /** Set when the handshake succeeds. */
+        private @Nullable MemberMonitor monitor;
 
-        private long queuedAtLastTick;
+        /** The address to move to if the member's next status still shows no leader. */
+        private @Nullable String alternative;
 
         Attempt(String address) {
             this.address = address;
         }
 
         void start() {
-            long timeoutNanos = connectTimeoutNanos();
-            timer = loop.schedule(
+            long timeoutNanos = connectTimeoutNanos(
+                    memberTimeoutNanos, consecutiveFailures / addresses.all().size());
+            connectTimer = loop.schedule(
                     timeoutNanos,
                     () -> drop("No response from " + address + " within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos)
                             + " ms."));
@@ -243,10 +291,22 @@ public final class FailoverConnection {
             return open;
         }
 
-        void cancelTimer() {
-            if (timer != null) {
-                timer.cancel();
+        void wake() {
+            if (monitor != null) {
+                lastUsed = peer;
+                monitor.wake();
             }
+        }
+
+        /** Cancels the timers and probes that belong to this connection. */
+        void stop() {
+            if (connectTimer != null) {
+                connectTimer.cancel();
+            }
+            if (monitor != null) {
+                monitor.stop();
+            }
+            search.stop();
         }
 
         void drop(String why) {
@@ -294,11 +354,13 @@ public final class FailoverConnection {
             }
             addresses.setCluster(found);
             peer = new Peer(address, welcome.member(), welcome.maxEntryBytes(), welcome.level());
-            isUp = true;
-            cancelTimer();
-            lastActivityNanos = loop.nanoTime();
-            timer = loop.schedule(TICK_NANOS, this::tick);
-            send(PING_PACKET);
+            addresses.identify(address, welcome.member());
+            if (!isIdle()) {
+                lastUsed = peer;
+            }
+            stop();
+            monitor = new MemberMonitor(loop, connection(), welcome, loop.nanoTime() - startNanos, this);
+            monitor.start();
             owner.onConnected();
         }
 
@@ -308,13 +370,15 @@ public final class FailoverConnection {
         }
 
         private void onPacket(Packet packet) {
-            lastActivityNanos = loop.nanoTime();
+            MemberMonitor open = Objects.requireNonNull(monitor);
+            open.onPacket(packet);
             consecutiveFailures = 0;
             backoff.reset();
             addresses.clearFailure(address);
             if (packet instanceof Packet.StatusReply status) {
                 addresses.learn(status);
                 if (status.requestId() == PING) {
+                    open.onStatus(status);
                     return;
                 }
             } else if (packet instanceof Packet.AppendRefused refused) {
@@ -328,22 +392,32 @@ public final class FailoverConnection {
             owner.onPacket(packet);
         }
 
-        /** Detects a dead member or a network partition: pings an unresponsive member, and eventually drops it. */
-        private void tick() {
-            timer = loop.schedule(TICK_NANOS, this::tick);
-            long queued = connection().queuedBytes();
-            boolean isSending = queued != queuedAtLastTick;
-            queuedAtLastTick = queued;
-            if (isSending || !owner.needsConnection()) {
-                lastActivityNanos = loop.nanoTime();
-                return;
-            }
-            long idleNanos = loop.nanoTime() - lastActivityNanos;
-            if (idleNanos >= UNRESPONSIVE_AFTER_NANOS) {
-                drop("The member at " + address + " did not respond for " + TimeUnit.NANOSECONDS.toMillis(idleNanos)
-                        + " ms.");
-            } else if (idleNanos >= PING_AFTER_NANOS) {
-                send(PING_PACKET);
+        @Override
+        public boolean isIdle() {
+            return !owner.needsConnection();
+        }
+
+        @Override
+        public void onUnresponsive(long forNanos) {
+            drop("The member at " + address + " did not respond for " + TimeUnit.NANOSECONDS.toMillis(forNanos)
+                    + " ms.");
+        }
+
+        @Override
+        public void onHealthy() {
+            alternative = null;
+            search.stop();
+        }
+
+        @Override
+        public void onLeaderless() {
+            if (alternative != null) {
+                prefer(alternative);
+                drop("The member at " + address + " has no contact with a leader.");
+            } else {
+                long timeoutNanos = Objects.requireNonNull(monitor).timeoutNanos();
+                search.probeOthers(
+                        Objects.requireNonNull(peer).id(), connectTimeoutNanos(timeoutNanos, search.rounds()));
             }
         }
     }

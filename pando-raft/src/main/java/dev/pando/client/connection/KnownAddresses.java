@@ -6,6 +6,7 @@ import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The member addresses and cluster id known to a client. Addresses that the caller configured are kept forever; those
@@ -28,6 +30,9 @@ public final class KnownAddresses {
 
     /** For each member, the index of the latest configuration that contained it. */
     private final Map<MemberId, Long> lastSeen = new HashMap<>();
+
+    /** The member that was last found or listed at each address. A member may have several addresses. */
+    private final Map<String, MemberId> owners = new HashMap<>();
 
     private ClusterId cluster = ClusterId.UNKNOWN;
 
@@ -60,6 +65,36 @@ public final class KnownAddresses {
         return new ArrayList<>(all);
     }
 
+    /**
+     * Returns the address to try after a failure. It passes over removed members and the other addresses of the member
+     * that the client has just left, until all remaining addresses have failed.
+     *
+     * @param left the member that was connected last, or null
+     * @param failures the number of consecutive failures, including the loss of that member
+     */
+    String next(String lastTried, @Nullable MemberId left, int failures) {
+        List<String> all = all();
+        Collections.rotate(all, -(all.indexOf(lastTried) + 1));
+        List<String> promising = all.stream()
+                .filter(address -> !isRemoved(address) && (left == null || !belongsTo(address, left)))
+                .toList();
+        return (promising.isEmpty() || failures > promising.size() ? all : promising).get(0);
+    }
+
+    private boolean isRemoved(String address) {
+        MemberId owner = owners.get(address);
+        return owner != null && lastSeen.getOrDefault(owner, 0L) < rosterIndex;
+    }
+
+    boolean belongsTo(String address, MemberId member) {
+        return member.equals(owners.get(address));
+    }
+
+    /** Records which member responded at an address. */
+    void identify(String address, MemberId member) {
+        owners.put(address, member);
+    }
+
     /** Returns the cluster id, which is unknown until the first handshake and never changes afterwards. */
     public ClusterId cluster() {
         return cluster;
@@ -76,8 +111,22 @@ public final class KnownAddresses {
         if (status.configurationIndex() >= rosterIndex && !status.members().isEmpty()) {
             rosterIndex = status.configurationIndex();
             learned.clear();
+            for (Packet.MemberStatus member : status.members()) {
+                learned.add(member.address());
+                identify(member.address(), member.id());
+            }
+            owners.keySet().removeIf(this::isForgotten);
+            if (failures.keySet().removeIf(this::isForgotten)) {
+                updateErrors();
+            }
+        } else if (status.canCommit()) {
+            // The roster with the higher index may have come from a deposed leader, and never been committed.
             status.members().forEach(member -> learned.add(member.address()));
         }
+    }
+
+    private boolean isForgotten(String address) {
+        return !learned.contains(address) && !configured.contains(address);
     }
 
     void learn(Packet.Refusal rejection) {

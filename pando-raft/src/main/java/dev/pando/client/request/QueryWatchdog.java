@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a client fail over when the connected member stays reachable but responds to none of the pending state machine
- * queries. Runs on the client's event loop.
+ * queries, as when its state machine is stuck. {@link FailoverConnection} itself detects unresponsive and leaderless
+ * members. Runs on the client's event loop.
  */
 final class QueryWatchdog {
     private static final long INITIAL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -64,7 +65,7 @@ final class QueryWatchdog {
         if (pendingQueries == 0) {
             return;
         }
-        if (connection.isUp() && loop.nanoTime() - sinceNanos >= timeoutNanos) {
+        if (connection.isOverdue(sinceNanos, timeoutNanos)) {
             timeoutNanos = Math.min(MAX_TIMEOUT_NANOS, 2 * timeoutNanos);
             connection.failOver("The member did not respond to a state machine query.");
         }

@@ -21,8 +21,11 @@ public final class TailServer {
     private static final int MAX_PACKET_BYTES = 512 << 10;
     private static final int MAX_PER_CONNECTION = 64;
 
-    /** How many times the read index is requested, spread over one election timeout. */
-    private static final int ATTEMPTS = 20;
+    /**
+     * How many times the read index is requested, spread over two election timeouts. By then the client has moved to a
+     * member with a leader, if there is one, instead of taking this member's log for complete.
+     */
+    private static final int ATTEMPTS = 40;
 
     private final NodeContext node;
     private final LeaderRequests leaderRequests;
@@ -73,7 +76,7 @@ public final class TailServer {
             } else {
                 node.loop()
                         .schedule(
-                                node.config().electionTimeoutNanos() / ATTEMPTS,
+                                2 * node.config().electionTimeoutNanos() / ATTEMPTS,
                                 () -> requestEndIndex(tailing, attempts - 1));
             }
         });

@@ -1,0 +1,134 @@
+package dev.pando.client.connection;
+
+import dev.pando.core.membership.MemberId;
+import dev.pando.internal.EventLoop;
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.Hello;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Transport;
+import dev.pando.transport.Verdict;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks for a member that has a leader, over short-lived connections of its own. The client meanwhile keeps its
+ * leaderless member, which still serves local reads, its status and its log. Runs on the client's event loop.
+ */
+final class MemberSearch {
+    /** The number of rounds that run as often as requested. They cover an ordinary election. */
+    private static final int FAST_ROUNDS = 6;
+
+    private static final long SLOW_ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final EventLoop loop;
+    private final Transport transport;
+    private final KnownAddresses addresses;
+    private final Consumer<String> onFound;
+
+    /** The probes in flight, by address. */
+    private final Map<String, Probe> probes = new LinkedHashMap<>();
+
+    private long rounds;
+    private long lastRoundNanos;
+
+    /** @param onFound receives the address of a member that has a leader */
+    MemberSearch(EventLoop loop, Transport transport, KnownAddresses addresses, Consumer<String> onFound) {
+        this.loop = loop;
+        this.transport = transport;
+        this.addresses = addresses;
+        this.onFound = onFound;
+    }
+
+    /** Probes the addresses of all other members at once, unless the previous round is too recent. */
+    void probeOthers(MemberId current, long timeoutNanos) {
+        if (rounds >= FAST_ROUNDS && loop.nanoTime() - lastRoundNanos < SLOW_ROUND_NANOS) {
+            return;
+        }
+        rounds++;
+        lastRoundNanos = loop.nanoTime();
+        for (String address : addresses.all()) {
+            if (!addresses.belongsTo(address, current) && !probes.containsKey(address)) {
+                Probe probe = new Probe(address, current);
+                probes.put(address, probe);
+                probe.start(timeoutNanos);
+            }
+        }
+    }
+
+    /** Returns the number of rounds since the search began. */
+    long rounds() {
+        return rounds;
+    }
+
+    /** Ends the search and closes its connections. */
+    void stop() {
+        rounds = 0;
+        List.copyOf(probes.values()).forEach(Probe::end);
+    }
+
+    /** Asks one address for its status. Callbacks from transport threads are passed to the loop. */
+    private final class Probe implements ConnectionHandler {
+        private final String address;
+        private final MemberId current;
+        private @Nullable Connection connection;
+        private EventLoop.@Nullable Timer timeout;
+
+        Probe(String address, MemberId current) {
+            this.address = address;
+            this.current = current;
+        }
+
+        void start(long timeoutNanos) {
+            timeout = loop.schedule(timeoutNanos, this::end);
+            connection = transport.connect(address, Hello.client(addresses.cluster()), this);
+        }
+
+        /** Returns false if the probe had already ended. */
+        boolean end() {
+            if (timeout != null) {
+                timeout.cancel();
+            }
+            if (connection != null) {
+                connection.close();
+            }
+            return probes.remove(address, this);
+        }
+
+        @Override
+        public void opened(Connection opened, Verdict.Welcome welcome) {
+            loop.execute(() -> opened.send(0, FailoverConnection.PING_PACKET));
+        }
+
+        @Override
+        public void received(Connection from, long group, Packet packet) {
+            loop.execute(() -> {
+                if (end() && packet instanceof Packet.StatusReply status) {
+                    onStatus(status);
+                }
+            });
+        }
+
+        @Override
+        public void closed(Connection closed, CloseReason reason) {
+            loop.execute(this::end);
+        }
+
+        private void onStatus(Packet.StatusReply status) {
+            if (!status.cluster().equals(addresses.cluster())) {
+                return;
+            }
+            addresses.identify(address, status.self());
+            addresses.learn(status);
+            if (status.canCommit()
+                    && MemberMonitor.listsItself(status)
+                    && !status.self().equals(current)) {
+                onFound.accept(address);
+            }
+        }
+    }
+}
