@@ -392,7 +392,7 @@ public final class ClientAppender {
     }
 
     private boolean isStalled() {
-        return loop.nanoTime() - progressNanos >= FAILOVER_AFTER_NANOS;
+        return link.isOverdue(progressNanos, FAILOVER_AFTER_NANOS);
     }
 
     private void retryAll() {
