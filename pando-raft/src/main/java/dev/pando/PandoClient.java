@@ -145,7 +145,7 @@ public interface PandoClient extends AutoCloseable {
      *
      * @throws NotDoneException if the member cannot leave, or the request could not be sent
      * @throws OutcomeUnknownException if the request was sent but is not confirmed within 90 s, or the thread is
-     *     interrupted (its interrupt status stays set); retry the call
+     *     interrupted (its interrupt status stays set); retry the call, which then asks the same member
      */
     void leave();
 

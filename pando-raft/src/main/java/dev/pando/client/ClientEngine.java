@@ -59,6 +59,9 @@ final class ClientEngine implements FailoverConnection.Owner {
     private @Nullable CompletableFuture<FailoverConnection.Peer> connecting;
     private long lastRequestId = FailoverConnection.PING;
 
+    /** The member of a leave request that is in flight or in doubt. A retry must not remove another member. */
+    private FailoverConnection.@Nullable Peer leaving;
+
     // Accessed by any thread.
     private final ConcurrentLinkedQueue<ClientAppend> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
@@ -166,7 +169,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     /** Makes the member that the client last used leave its cluster. A failover while idle does not change it. */
     CompletableFuture<@Nullable Void> leave() {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> left) -> {
-            FailoverConnection.Peer peer = connection.lastUsed();
+            FailoverConnection.Peer peer = leaving != null ? leaving : connection.lastUsed();
             if (peer == null) {
                 left.completeExceptionally(new NotDoneException(
                         "The client has not connected to any member yet, so no member was asked to leave."));
@@ -174,7 +177,11 @@ final class ClientEngine implements FailoverConnection.Owner {
             }
             LeaveRequest request = new LeaveRequest(loop, transport, random, addresses, requests, peer, left);
             leaveRequests.add(request);
-            whenDone(left, () -> leaveRequests.remove(request));
+            leaving = peer;
+            whenDone(left, () -> {
+                leaveRequests.remove(request);
+                leaving = request.isInDoubt() ? peer : null;
+            });
             request.connect();
         });
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Appended;
 import dev.pando.Entry;
+import dev.pando.OutcomeUnknownException;
 import dev.pando.internal.BufferedListener;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
@@ -229,6 +230,19 @@ class SelfHealingTest {
         world.pass(seconds(60));
 
         assertThat(packets).hasValueBetween(119, 121);
+    }
+
+    @Test
+    void aRetryOfAnUnconfirmedLeaveAsksTheSameMember() {
+        ClientEngine client = connect(1000);
+        world.a.script((connection, packet) -> true);
+        assertThat(world.failure(client.leave())).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(world.await(client.status(seconds(1))).self()).isEqualTo(world.b.id());
+        world.a.behave();
+
+        world.await(client.leave());
+
+        assertThat(world.cluster.members()).containsExactly(world.b, world.c);
     }
 
     @Test

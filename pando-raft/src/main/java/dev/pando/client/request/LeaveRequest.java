@@ -43,6 +43,8 @@ public final class LeaveRequest implements ConnectionHandler {
     /** Whether the member may have received the request. */
     private boolean wasSent;
 
+    private boolean isInDoubt;
+
     private String lastError = "";
 
     /** @param result completed on the loop, so dependent actions must not block */
@@ -72,6 +74,11 @@ public final class LeaveRequest implements ConnectionHandler {
             Hello hello = Hello.client(addresses.cluster(), member.id());
             connection = transport.connect(member.address(), hello, this);
         }
+    }
+
+    /** Returns whether the request has failed with an unknown outcome. */
+    public boolean isInDoubt() {
+        return isInDoubt;
     }
 
     /** Fails the request. The reason must be a full sentence. */
@@ -166,6 +173,7 @@ public final class LeaveRequest implements ConnectionHandler {
 
     private void finish(@Nullable RaftException failure) {
         timeout.cancel();
+        isInDoubt = failure instanceof OutcomeUnknownException;
         if (failure == null) {
             result.complete(null);
         } else {
