@@ -2,6 +2,7 @@ package dev.pando.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -12,13 +13,14 @@ import java.util.Objects;
 
 /**
  * A codec that encodes values as JSON with Jackson. The application must add {@code jackson-databind} itself; Pando
- * does not pull it in. Encoded values stay in the log, so evolve types compatibly: only add properties, give them
- * defaults, and configure the mapper to ignore unknown properties.
+ * does not pull it in. Encoded values stay in the log, so evolve types compatibly: only add properties, and give
+ * them defaults. The default mapper ignores unknown properties; configure your own mapper to do the same.
  *
  * @param <T> a type that Jackson can serialize and deserialize, such as a record
  */
 public final class JsonCodec<T> implements Codec<T> {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final ObjectMapper MAPPER =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private final String what;
     private final ObjectWriter writer;
@@ -30,7 +32,7 @@ public final class JsonCodec<T> implements Codec<T> {
         this.reader = mapper.readerFor(type);
     }
 
-    /** Returns a codec that uses a default {@code ObjectMapper}. */
+    /** Returns a codec that uses a default {@code ObjectMapper}, which ignores unknown properties. */
     public static <T> JsonCodec<T> of(Class<T> type) {
         return of(type, MAPPER);
     }
@@ -53,17 +55,29 @@ public final class JsonCodec<T> implements Codec<T> {
         try {
             return writer.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("Cannot encode " + what + " as JSON: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot encode " + what + " as JSON: " + describe(e), e);
         }
     }
 
     @Override
     public T decode(byte[] bytes) {
+        T value;
         try {
-            T value = reader.readValue(bytes);
-            return Objects.requireNonNull(value, "null");
+            value = reader.readValue(bytes);
         } catch (IOException | NullPointerException e) {
-            throw new IllegalArgumentException("Cannot decode " + what + " from JSON: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot decode " + what + " from JSON: " + describe(e), e);
         }
+        if (value == null) {
+            throw new IllegalArgumentException(
+                    "Cannot decode " + what + " from JSON: the document is a JSON null, but a value is required.");
+        }
+        return value;
+    }
+
+    /** Returns the exception's message as a sentence, or its class name if it has no message. */
+    private static String describe(Exception failure) {
+        String message = Objects.requireNonNullElse(
+                failure.getMessage(), failure.getClass().getName());
+        return message.endsWith(".") ? message : message + ".";
     }
 }

@@ -25,10 +25,17 @@ final class JsonCodecTest {
     @Test
     void whatIsSomethingElseIsRefusedByName() {
         JsonCodec<Order> codec = JsonCodec.of(Order.class);
-        for (String bad : List.of("", "{", "null", "[1]", "{\"size\":1}")) {
+        for (String bad : List.of("", "{", "null", "[1]", "{\"count\":\"many\"}")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> codec.decode(bad.getBytes(UTF_8)))
-                    .withMessageContaining("Cannot decode dev.pando.json.JsonCodecTest$Order from JSON");
+                    .withMessageContaining("Cannot decode dev.pando.json.JsonCodecTest$Order from JSON")
+                    .withMessageEndingWith(".");
         }
+    }
+
+    @Test
+    void theDefaultMapperIgnoresUnknownProperties() {
+        byte[] newer = "{\"item\":\"tree\",\"colour\":{\"red\":1},\"count\":3}".getBytes(UTF_8);
+        assertThat(JsonCodec.of(Order.class).decode(newer)).isEqualTo(new Order("tree", 3));
     }
 }
