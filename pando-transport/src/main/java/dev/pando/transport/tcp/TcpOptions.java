@@ -2,6 +2,7 @@ package dev.pando.transport.tcp;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.codec.FrameBound;
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
@@ -62,9 +63,14 @@ public final class TcpOptions {
         return values.maxConnections;
     }
 
-    /** The maximum frame bytes queued for sending on one connection. Default: 64 MiB. */
+    /**
+     * The maximum frame bytes queued for sending on one connection. Default: 64 MiB, or twice the frame limit if that
+     * is more, so that the largest entry does not displace the packets around it.
+     */
     public long sendQueueBytes() {
-        return values.sendQueueBytes;
+        return values.sendQueueBytes != 0
+                ? values.sendQueueBytes
+                : Math.max(64L << 20, 2L * FrameBound.open(values.maxEntryBytes));
     }
 
     /** The idle time after which a keepalive is sent. Default: 2 s. */
@@ -100,7 +106,7 @@ public final class TcpOptions {
         private Duration greetingTimeout = Duration.ofSeconds(10);
         private int maxGreeting = 64;
         private int maxConnections = 1_000;
-        private long sendQueueBytes = 64L << 20;
+        private long sendQueueBytes; // 0 for the default
         private Duration keepaliveInterval = Duration.ofSeconds(2);
         private Duration peerTimeout = Duration.ofSeconds(10);
         private Duration closeTimeout = Duration.ofSeconds(1);
