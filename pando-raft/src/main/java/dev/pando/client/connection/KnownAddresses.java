@@ -60,6 +60,11 @@ public final class KnownAddresses {
         return new ArrayList<>(all);
     }
 
+    /** Returns the number of members in the latest known roster, or 0 if none is known. */
+    public int memberCount() {
+        return rosterIndex == 0 ? 0 : learned.size();
+    }
+
     /** Returns the cluster id, which is unknown until the first handshake and never changes afterwards. */
     public ClusterId cluster() {
         return cluster;
