@@ -43,8 +43,11 @@ public interface Machine<C, R> {
     CompletableFuture<R> submitAsync(C command);
 
     /**
-     * Performs a linearizable read and waits for the result.
+     * Performs a linearizable read and waits for the result, which is null if {@link StateMachine#query} returned null.
+     * An unchecked exception from the query, such as {@link CommandRejectedException}, is rethrown.
      *
+     * @throws QueryFailedException if the query threw an {@link Error} or a checked exception
+     * @throws NullPointerException if an argument is null
      * @throws NoLeaderException if, within {@link RaftOptions#appendTimeout}, no leader confirmed the latest commit
      *     index or this member did not apply the log up to it
      * @throws MachineHaltedException if this member's state machines halted before the index that the read must see
@@ -56,6 +59,9 @@ public interface Machine<C, R> {
     /** Reads at the given consistency level and waits for the result. Throws like {@link #read(Object)}. */
     R read(C query, Consistency consistency);
 
-    /** Reads asynchronously, with no timeout. The future completes on one of this member's threads. */
+    /**
+     * Reads asynchronously, with no timeout. The future completes on one of this member's threads, and fails like
+     * {@link #read(Object)}. Only a null argument makes this method throw.
+     */
     CompletableFuture<R> readAsync(C query, Consistency consistency);
 }

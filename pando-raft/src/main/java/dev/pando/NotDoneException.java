@@ -1,7 +1,7 @@
 package dev.pando;
 
 /** The operation was rejected or abandoned before it took effect. Retrying is safe. */
-public sealed class NotDoneException extends RaftException permits StaleRosterException {
+public sealed class NotDoneException extends RaftException permits QueryFailedException, StaleRosterException {
     private static final long serialVersionUID = 1L;
 
     public NotDoneException(String message) {

@@ -90,14 +90,27 @@ public interface PandoClient extends AutoCloseable {
      *
      * <ul>
      *   <li>Timeouts are 30 s. Up to 1,024 commands and payloads, or 16 MiB, may be pending.
-     *   <li>If a member's state machines have halted, the client tries other members until the timeout. It throws no
+     *   <li>If a member's state machines have halted, a command tries other members until the timeout. It throws no
      *       {@link MachineHaltedException}, but includes that exception's text in its own.
      *   <li>{@link Consistency#LOCAL} reads may return older state after a failover to another member.
      *   <li>A command for a state machine that the members have not registered fails with an
-     *       {@link OutcomeUnknownException} that says so. A read that the member finds invalid, or for which the state
-     *       machine throws, fails with {@link NotDoneException}.
-     *   <li>Results larger than 4 MiB are not sent. Such a command fails with {@link OutcomeUnknownException}, and such
-     *       a read with {@link NotDoneException}.
+     *       {@link OutcomeUnknownException} that says so.
+     *   <li>A command whose result is larger than 4 MiB fails with {@link OutcomeUnknownException}.
+     * </ul>
+     *
+     * <p>A read returns what the query returned, including null, and throws what it threw, with these differences:
+     *
+     * <ul>
+     *   <li>An exception keeps its class and the first 20,000 characters of its message, but not its cause or stack
+     *       trace. This applies to Pando's exceptions and to common unchecked ones of the JDK, such as
+     *       {@link IllegalArgumentException}. Any other class, even a subclass, becomes {@link QueryFailedException}.
+     *   <li>A name or kind that the member has not registered fails with {@link NotDoneException}.
+     *   <li>A query and its result may each have {@link RaftOptions#maxEntryBytes} plus 4 MiB. A larger query fails
+     *       with {@link EntryTooLargeException}, and a larger result with {@link NotDoneException}.
+     *   <li>If the state machine has halted, the client tries each other member once before it throws
+     *       {@link MachineHaltedException}.
+     *   <li>A member at protocol level 1 reports null, exceptions and results above 4 MiB as {@link NotDoneException},
+     *       and a halt with index 0.
      * </ul>
      *
      * @param type the type that the members registered with {@link RaftOptions#machine}

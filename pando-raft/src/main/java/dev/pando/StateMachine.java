@@ -37,9 +37,10 @@ public interface StateMachine<C, R> {
     R apply(CommandContext context, C command);
 
     /**
-     * Answers a query. Must not modify the state.
+     * Answers a query. Must not modify the state. Whatever this method throws fails only that query, and reaches its
+     * caller (see {@link Machine#read(Object)}).
      *
-     * @return the result; must not be modified by later commands
+     * @return the result, which may be null; must not be modified by later commands
      */
     R query(C query);
 

@@ -18,6 +18,7 @@ import dev.pando.client.tail.TailStream;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.PendingCalls;
+import dev.pando.internal.QueryOutcome;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import java.util.ArrayList;
@@ -138,11 +139,11 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     /**
-     * Queries a state machine and returns the encoded result.
+     * Queries a state machine and returns the outcome.
      *
      * @param timeoutNanos the timeout, or {@link Long#MAX_VALUE} for none
      */
-    CompletableFuture<byte[]> query(
+    CompletableFuture<QueryOutcome> query(
             MachineType<?, ?> machine, byte[] query, Consistency consistency, long timeoutNanos) {
         return call(result -> requests.query(machine, query, consistency, timeoutNanos, result));
     }

@@ -24,6 +24,7 @@ import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.QueryOutcome;
 import dev.pando.internal.ThreadEventLoop;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.TlsOptions;
@@ -202,10 +203,10 @@ public final class RemoteClient implements PandoClient {
         return pending.outcome();
     }
 
-    /** Queries a state machine and waits for the encoded result. */
-    byte[] read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
+    /** Queries a state machine and waits for the outcome. */
+    QueryOutcome read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
         checkOpen();
-        CompletableFuture<byte[]> result = engine.query(machine, query, consistency, REQUEST_TIMEOUT_NANOS);
+        CompletableFuture<QueryOutcome> result = engine.query(machine, query, consistency, REQUEST_TIMEOUT_NANOS);
         try {
             return await(result, "the result of a read");
         } finally {
@@ -214,7 +215,7 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Queries a state machine asynchronously. The future completes on the loop. */
-    CompletableFuture<byte[]> readAsync(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
+    CompletableFuture<QueryOutcome> readAsync(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
         return isClosed.get()
                 ? CompletableFuture.failedFuture(closed())
                 : engine.query(machine, query, consistency, Long.MAX_VALUE);

@@ -4,7 +4,10 @@ import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.QueryFailures;
+import dev.pando.internal.QueryOutcome;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -53,15 +56,48 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
 
     @Override
     public R read(C query, Consistency consistency) {
-        byte[] encoded = client.read(type, type.commands().encode(query), consistency);
-        return type.results().decode(encoded);
+        checkRead(query, consistency);
+        return client.read(type, encodeQuery(type, query), consistency).get(type);
     }
 
     @Override
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
-        CompletableFuture<byte[]> encoded =
-                client.readAsync(type, type.commands().encode(query), consistency);
-        return decoded(encoded, type.results()::decode, client.callbacks());
+        return readAsync(
+                type, query, consistency, encoded -> client.readAsync(type, encoded, consistency), client.callbacks());
+    }
+
+    /**
+     * Encodes a query, sends it, and returns a future of the decoded result.
+     *
+     * @param executor decodes the result and completes the future
+     */
+    static <C, R> CompletableFuture<R> readAsync(
+            MachineType<C, R> type,
+            C query,
+            Consistency consistency,
+            Function<byte[], CompletableFuture<QueryOutcome>> send,
+            Executor executor) {
+        checkRead(query, consistency);
+        byte[] encoded;
+        try {
+            encoded = encodeQuery(type, query);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return decoded(send.apply(encoded), outcome -> outcome.get(type), executor);
+    }
+
+    private static void checkRead(Object query, Consistency consistency) {
+        Objects.requireNonNull(query, "The query must not be null.");
+        Objects.requireNonNull(consistency, "The consistency must not be null.");
+    }
+
+    private static <C> byte[] encodeQuery(MachineType<C, ?> type, C query) {
+        try {
+            return Objects.requireNonNull(type.commands().encode(query), "The codec returned no bytes for the query.");
+        } catch (Throwable thrown) {
+            throw QueryFailures.forCaller("Encoding a query of state " + type, thrown);
+        }
     }
 
     /** Decodes a command's result, or throws the command's rejection. */
@@ -74,8 +110,8 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
      *
      * @param executor decodes the result and completes the future
      */
-    static <R> CompletableFuture<R> decoded(
-            CompletableFuture<byte[]> encoded, Function<byte[], R> decoder, Executor executor) {
+    static <E, R> CompletableFuture<R> decoded(
+            CompletableFuture<E> encoded, Function<E, R> decoder, Executor executor) {
         CompletableFuture<R> result = new CompletableFuture<>();
         CompletableFuture<?> unused = encoded.whenCompleteAsync(
                 (bytes, failure) -> {

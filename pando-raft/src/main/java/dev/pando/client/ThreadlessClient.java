@@ -62,9 +62,12 @@ public final class ThreadlessClient {
 
     /** Queries a state machine with no timeout. The future completes on the loop. */
     public <C, R> CompletableFuture<R> read(MachineType<C, R> type, C query, Consistency consistency) {
-        byte[] encoded = type.commands().encode(query);
-        return RemoteMachine.decoded(
-                engine.query(type, encoded, consistency, Long.MAX_VALUE), type.results()::decode, Runnable::run);
+        return RemoteMachine.readAsync(
+                type,
+                query,
+                consistency,
+                bytes -> engine.query(type, bytes, consistency, Long.MAX_VALUE),
+                Runnable::run);
     }
 
     /**

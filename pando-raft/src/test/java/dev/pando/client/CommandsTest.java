@@ -47,7 +47,7 @@ final class CommandsTest {
     private static CompletableFuture<String> read(ClientEngine client, String query) {
         return RemoteMachine.decoded(
                 client.query(ECHO, query.getBytes(UTF_8), Consistency.LINEARIZABLE, seconds(30)),
-                ECHO.results()::decode,
+                outcome -> outcome.get(ECHO),
                 Runnable::run);
     }
 

@@ -156,7 +156,9 @@ public sealed interface Packet {
     record ReadIndexReply(long requestId, long index) implements Packet {}
 
     /**
-     * A read-only query to one of the receiver's state machines. Answered by {@link QueryReply} or {@link Refused}.
+     * A read-only query to one of the receiver's state machines. Answered by {@link QueryReply} or {@link Refused};
+     * if it states its target, also by {@link QueryChunk}, {@link QueryNull}, {@link QueryThrew} or
+     * {@link QueryHalted}.
      *
      * @param machine the state machine's number, 1 to 65,535
      * @param freshness the required consistency
@@ -173,6 +175,11 @@ public sealed interface Packet {
         /** Creates a query that does not state its target. */
         public Query(long requestId, int machine, Freshness freshness, byte[] query) {
             this(requestId, machine, freshness, query, null);
+        }
+
+        /** Returns the maximum size of a query, and at protocol level 2 of its result. */
+        public static int maxBytes(int maxEntryBytes) {
+            return maxEntryBytes + QueryReply.MAX_BYTES;
         }
 
         /** The consistency of a query. */
@@ -192,6 +199,30 @@ public sealed interface Packet {
         /** The maximum size of the result of one query or command. */
         public static final int MAX_BYTES = 4 << 20;
     }
+
+    /**
+     * A chunk of a large query result. Chunks are sent in order, so a client on a slow link sees progress. Needs
+     * protocol level 2.
+     *
+     * @param totalBytes the size of the whole result; at most {@link Query#maxBytes}
+     * @param bytes must not change; read it through a {@linkplain ByteBuffer#duplicate duplicate}
+     */
+    record QueryChunk(long requestId, int totalBytes, int offset, ByteBuffer bytes) implements Packet {}
+
+    /** Reports that a query returned null. Needs protocol level 2. */
+    record QueryNull(long requestId) implements Packet {}
+
+    /**
+     * Reports that a query or a codec threw an exception. Retrying does not help. Needs protocol level 2.
+     *
+     * @param exception the exception's class name
+     * @param index the log index that the exception carries, or 0
+     */
+    record QueryThrew(
+            long requestId, String exception, @Nullable String message, long index) implements Packet {}
+
+    /** Reports that the queried state machine has halted at an index on the sender. Needs protocol level 2. */
+    record QueryHalted(long requestId, long index, String detail) implements Packet {}
 
     /**
      * Asks to add a server to the cluster. Safe to retry. Answered by {@link Joining}.

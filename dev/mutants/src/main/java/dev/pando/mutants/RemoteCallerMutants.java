@@ -27,7 +27,7 @@ final class RemoteCallerMutants {
                     "client-sends-linearizable-as-lease",
                     "A client sends a linearizable query as a lease query.",
                     RAFT.edit(
-                            "client/request/PendingRequests",
+                            "client/request/PendingQueries",
                             "-> Packet.Query.Freshness.LINEARIZABLE;",
                             "-> Packet.Query.Freshness.LEASE;")),
             Mutant.of(

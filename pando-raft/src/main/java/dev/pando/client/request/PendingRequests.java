@@ -4,13 +4,13 @@ import dev.pando.ClosedException;
 import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
-import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.admin.AdminOperation;
 import dev.pando.admin.AdminRetryState;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.QueryOutcome;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.util.LinkedHashMap;
@@ -29,29 +29,22 @@ import org.jspecify.annotations.Nullable;
  * event loop and reports results there, so callbacks and dependent actions must not block.
  */
 public final class PendingRequests {
-    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long ADMIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final EventLoop loop;
     private final FailoverConnection connection;
-    private final LongSupplier requestIds;
+    private final Request.Context context;
     private final KnownAddresses addresses;
-    private final QueryWatchdog watchdog;
+    private final PendingQueries queries;
 
     /** The requests by id, in submission order. */
     private final Map<Long, Request> pending = new LinkedHashMap<>();
 
-    /** The number of connections so far, which identifies the current one. */
-    private long connectionCount;
-
     public PendingRequests(
             EventLoop loop, FailoverConnection connection, LongSupplier requestIds, KnownAddresses addresses) {
-        this.loop = loop;
         this.connection = connection;
-        this.requestIds = requestIds;
+        this.context = new Request.Context(loop, connection, requestIds, pending);
         this.addresses = addresses;
-        this.watchdog = new QueryWatchdog(loop, connection);
+        this.queries = new PendingQueries(context, addresses, this::isAdminResponseDue);
     }
 
     public boolean isEmpty() {
@@ -85,11 +78,8 @@ public final class PendingRequests {
             byte[] query,
             Consistency consistency,
             long timeoutNanos,
-            CompletableFuture<byte[]> result) {
-        Request request = new QueryRequest(machine, query, consistency, result);
-        CompletableFuture<?> unused = result.whenComplete((value, failure) -> loop.execute(request::remove));
-        watchdog.onQueryAdded();
-        request.start(timeoutNanos);
+            CompletableFuture<QueryOutcome> result) {
+        queries.add(machine, query, consistency, timeoutNanos, result);
     }
 
     public void admin(AdminOperation operation, CompletableFuture<@Nullable Void> result) {
@@ -97,8 +87,7 @@ public final class PendingRequests {
     }
 
     public void onConnected() {
-        connectionCount++;
-        watchdog.onConnected();
+        queries.onConnected();
         List.copyOf(pending.values()).forEach(Request::sendIfPending);
     }
 
@@ -121,11 +110,24 @@ public final class PendingRequests {
 
     public void close(ClosedException why) {
         List.copyOf(pending.values()).forEach(request -> request.fail(request.closedError(why)));
-        watchdog.close();
+        queries.close();
+    }
+
+    private boolean isAdminResponseDue() {
+        return pending.values().stream()
+                .anyMatch(request -> request instanceof AdminRequest admin && admin.state.isAwaitingResponse());
     }
 
     private @Nullable Request requestOf(Packet packet) {
         if (packet instanceof Packet.QueryReply reply) {
+            return pending.get(reply.requestId());
+        } else if (packet instanceof Packet.QueryChunk reply) {
+            return pending.get(reply.requestId());
+        } else if (packet instanceof Packet.QueryNull reply) {
+            return pending.get(reply.requestId());
+        } else if (packet instanceof Packet.QueryThrew reply) {
+            return pending.get(reply.requestId());
+        } else if (packet instanceof Packet.QueryHalted reply) {
             return pending.get(reply.requestId());
         } else if (packet instanceof Packet.StatusReply reply) {
             return pending.get(reply.requestId());
@@ -143,83 +145,6 @@ public final class PendingRequests {
         return null;
     }
 
-    /** One request, from submission until its result is reported. Each subclass is a retry policy. */
-    private abstract class Request {
-        final long id = requestIds.getAsLong();
-        private final Consumer<RaftException> onError;
-        private EventLoop.@Nullable Timer timeout;
-
-        Request(Consumer<RaftException> onError) {
-            this.onError = onError;
-        }
-
-        abstract void send();
-
-        abstract void onResponse(Packet response);
-
-        /** Records a rejection. Returns the exception for the caller, or null to retry. */
-        abstract @Nullable RaftException rejectionError(Refusal rejection);
-
-        abstract RaftException timeoutError(long timeoutNanos);
-
-        RaftException closedError(ClosedException why) {
-            return why;
-        }
-
-        /** Called when the connection is lost. A request that stays pending is sent again on the next connection. */
-        void onDisconnected() {}
-
-        /** @param timeoutNanos the timeout, or {@link Long#MAX_VALUE} for none */
-        final void start(long timeoutNanos) {
-            pending.put(id, this);
-            if (timeoutNanos != Long.MAX_VALUE) {
-                timeout = loop.schedule(timeoutNanos, () -> fail(timeoutError(timeoutNanos)));
-            }
-            send();
-            connection.ensureConnected();
-        }
-
-        final void sendIfPending() {
-            if (pending.containsKey(id)) {
-                send();
-            }
-        }
-
-        void onRejection(Refusal rejection) {
-            RaftException failure = rejectionError(rejection);
-            if (failure == null && rejection.code() == Refusal.Code.CLOSED) {
-                connection.failOver(rejection.detail());
-            } else {
-                retryOrFail(failure);
-            }
-        }
-
-        final void retryOrFail(@Nullable RaftException failure) {
-            if (failure == null) {
-                loop.schedule(RETRY_DELAY_NANOS, this::sendIfPending);
-            } else {
-                fail(failure);
-            }
-        }
-
-        final void fail(RaftException failure) {
-            if (remove()) {
-                onError.accept(failure);
-            }
-        }
-
-        /** Returns false if this request was no longer pending. */
-        boolean remove() {
-            if (pending.remove(id) == null) {
-                return false;
-            }
-            if (timeout != null) {
-                timeout.cancel();
-            }
-            return true;
-        }
-    }
-
     /** A request for a member's status or the commit index. It has no side effects, so it is retried freely. */
     private final class StatusRequest<R extends Packet> extends Request {
         private final Packet packet;
@@ -233,7 +158,7 @@ public final class PendingRequests {
                 String timeoutPrefix,
                 Consumer<R> onResult,
                 Consumer<RaftException> onError) {
-            super(onError);
+            super(context, onError);
             this.packet = packet.apply(id);
             this.responseType = responseType;
             this.timeoutPrefix = timeoutPrefix;
@@ -268,90 +193,13 @@ public final class PendingRequests {
         }
     }
 
-    /** A state machine query. It is retried freely, and moves on from a member whose state machines have halted. */
-    private final class QueryRequest extends Request {
-        private final MachineType<?, ?> machine;
-        private final Packet packet;
-        private final CompletableFuture<byte[]> result;
-
-        /** The latest rejection of this query, or empty if there was none. */
-        private String lastError = "";
-
-        QueryRequest(
-                MachineType<?, ?> machine, byte[] query, Consistency consistency, CompletableFuture<byte[]> result) {
-            super(result::completeExceptionally);
-            Packet.Query.Freshness freshness =
-                    switch (consistency) {
-                        case LINEARIZABLE -> Packet.Query.Freshness.LINEARIZABLE;
-                        case LEASE -> Packet.Query.Freshness.LEASE;
-                        case LOCAL -> Packet.Query.Freshness.LOCAL;
-                    };
-            this.machine = machine;
-            this.packet = new Packet.Query(id, machine.id(), freshness, query);
-            this.result = result;
-        }
-
-        @Override
-        void send() {
-            connection.send(packet);
-        }
-
-        @Override
-        void onResponse(Packet response) {
-            if (response instanceof Packet.QueryReply reply) {
-                watchdog.onResponse();
-                remove();
-                result.complete(reply.result());
-            }
-        }
-
-        @Override
-        void onRejection(Refusal rejection) {
-            lastError = " " + rejection.detail();
-            if (rejection.code() != Refusal.Code.HALTED) {
-                super.onRejection(rejection);
-                return;
-            }
-            long rejectedOn = connectionCount;
-            loop.schedule(HALTED_BACKOFF_NANOS, () -> {
-                if (pending.containsKey(id) && connectionCount == rejectedOn) {
-                    connection.failOver(rejection.detail());
-                }
-            });
-        }
-
-        @Override
-        @Nullable
-        RaftException rejectionError(Refusal rejection) {
-            return rejection.code() == Refusal.Code.INVALID
-                    ? new NotDoneException(
-                            "The member rejected the read of state " + machine + ": " + rejection.detail())
-                    : null;
-        }
-
-        @Override
-        RaftException timeoutError(long timeoutNanos) {
-            return new NoLeaderException("The read of state " + machine + " got no response within "
-                    + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms. Try again." + lastError + addresses.errors());
-        }
-
-        @Override
-        boolean remove() {
-            boolean wasPending = super.remove();
-            if (wasPending) {
-                watchdog.onQueryRemoved();
-            }
-            return wasPending;
-        }
-    }
-
     /** An admin operation. One that is unsafe to repeat is not retried once it may have started. */
     private final class AdminRequest extends Request {
         private final AdminRetryState state;
         private final CompletableFuture<@Nullable Void> result;
 
         AdminRequest(AdminOperation operation, CompletableFuture<@Nullable Void> result) {
-            super(result::completeExceptionally);
+            super(context, result::completeExceptionally);
             this.state = new AdminRetryState(operation);
             this.result = result;
         }

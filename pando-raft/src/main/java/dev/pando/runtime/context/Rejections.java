@@ -1,11 +1,15 @@
 package dev.pando.runtime.context;
 
+import dev.pando.CommandRejectedException;
 import dev.pando.MachineHaltedException;
+import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.QueryFailures;
 import dev.pando.transport.Packet;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Builds rejections of requests, with the leader's address where it is known. Runs on the node's loop. */
@@ -30,13 +34,24 @@ public final class Rejections {
                         : "This member cannot reach the leader at the moment; retry.");
     }
 
-    /** Converts the failure of a command or query into a rejection. */
+    /**
+     * Converts the reason why this member cannot run a command or query into a rejection. Do not pass what a state
+     * machine threw: a client retries elsewhere after most {@link RaftException}s.
+     */
     public static Packet.Refusal of(Throwable failure) {
-        Packet.Refusal.Code code = failure instanceof MachineHaltedException
-                ? Packet.Refusal.Code.HALTED
-                : failure instanceof RaftException ? Packet.Refusal.Code.CLOSED : Packet.Refusal.Code.INVALID;
-        String message = failure.getMessage();
-        return new Packet.Refusal(code, null, message == null ? failure.toString() : message);
+        Packet.Refusal.Code code;
+        if (failure instanceof MachineHaltedException) {
+            code = Packet.Refusal.Code.HALTED;
+        } else if (failure instanceof NotDoneException || failure instanceof CommandRejectedException) {
+            code = Packet.Refusal.Code.INVALID;
+        } else {
+            code = failure instanceof RaftException ? Packet.Refusal.Code.CLOSED : Packet.Refusal.Code.INVALID;
+        }
+        return new Packet.Refusal(
+                code,
+                null,
+                Objects.requireNonNullElse(
+                        QueryFailures.messageOf(failure), failure.getClass().getName()));
     }
 
     public Packet.Refusal of(Outcome.Refused refused) {

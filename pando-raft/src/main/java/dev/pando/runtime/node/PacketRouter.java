@@ -56,6 +56,7 @@ final class PacketRouter {
         clients.remove(connection);
         components.appends.connectionClosed(connection);
         tails.connectionClosed(connection);
+        queries.connectionClosed(connection);
     }
 
     /** Handles a packet from an inbound connection. */

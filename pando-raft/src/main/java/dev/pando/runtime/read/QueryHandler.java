@@ -1,12 +1,14 @@
 package dev.pando.runtime.read;
 
+import dev.pando.internal.QueryOutcome;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,9 @@ public final class QueryHandler {
     private final MachineRegistry registry;
     private final @Nullable StateMachineRunner machines;
     private final LeaderRequests leaderRequests;
+
+    // Looked up by identity, never iterated.
+    private final IdentityHashMap<Connection, QueryResponder> responders = new IdentityHashMap<>();
 
     public QueryHandler(
             NodeContext node,
@@ -29,49 +34,52 @@ public final class QueryHandler {
     }
 
     public void fromClient(Connection connection, Packet.Query query) {
-        if (machines == null || registry.misdirected(query.machine()) != null) {
-            reject(
-                    connection,
-                    query,
-                    new Packet.Refusal(Packet.Refusal.Code.INVALID, null, describeUnknownMachine(query)));
+        QueryResponder responder =
+                responders.computeIfAbsent(connection, c -> new QueryResponder(node.loop(), c, node.group()));
+        QueryResponder.Slot slot = responder.admit(query);
+        if (slot == null) {
+            return;
+        }
+        if (machines == null) {
+            String why = "This cluster has no state machines, so it can't serve queries. It only provides a log.";
+            slot.respond(QueryResponses.invalid(query, why));
+            return;
+        }
+        String mismatch = registry.mismatch(query.machine(), query.target());
+        if (mismatch != null) {
+            slot.respond(QueryResponses.invalid(query, mismatch));
         } else if (query.freshness() == Packet.Query.Freshness.LOCAL) {
-            read(machines, connection, query, 0);
+            slot.run(() -> read(machines, slot, query, 0));
         } else {
             boolean leaseSuffices = query.freshness() == Packet.Query.Freshness.LEASE;
             leaderRequests.handle(new Packet.ReadIndex(query.requestId(), leaseSuffices, false), response -> {
                 if (response instanceof Packet.ReadIndexReply reply) {
-                    read(machines, connection, query, reply.index());
+                    slot.run(() -> read(machines, slot, query, reply.index()));
                 } else if (response instanceof Packet.Refused refused) {
-                    reject(connection, query, refused.refusal());
+                    slot.respond(List.of(new Packet.Refused(query.requestId(), refused.refusal())));
                 }
             });
         }
     }
 
-    private String describeUnknownMachine(Packet.Query query) {
-        return machines == null
-                ? "This cluster has no state machines, so it can't serve queries. It only provides a log."
-                : "This member has no state machine with id " + query.machine() + ". Registered state machines: "
-                        + registry.machineNames() + ". All members must register the same state machines.";
+    public void connectionClosed(Connection connection) {
+        QueryResponder responder = responders.remove(connection);
+        if (responder != null) {
+            responder.close();
+        }
     }
 
-    private void read(StateMachineRunner machines, Connection connection, Packet.Query query, long index) {
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        result.whenComplete((encoded, failure) -> node.loop().execute(() -> {
-            if (failure != null) {
-                reject(connection, query, Rejections.of(failure));
-            } else if (encoded.length > Packet.QueryReply.MAX_BYTES) {
-                String tooLarge = "The query result is " + encoded.length + " bytes, which exceeds the limit of "
-                        + Packet.QueryReply.MAX_BYTES + " bytes for a response. Query less data at a time.";
-                reject(connection, query, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, tooLarge));
+    private void read(StateMachineRunner machines, QueryResponder.Slot slot, Packet.Query query, long index) {
+        CompletableFuture<QueryOutcome> result = new CompletableFuture<>();
+        result.whenComplete((outcome, failure) -> { // on the state machine loop
+            if (result.isCancelled()) {
+                slot.defer(() -> read(machines, slot, query, index));
+            } else if (failure != null) {
+                slot.respond(QueryResponses.notRun(query, failure));
             } else {
-                connection.send(node.group(), new Packet.QueryReply(query.requestId(), encoded));
+                slot.respond(QueryResponses.of(query, outcome, node.config().maxEntryBytes()));
             }
-        }));
-        machines.reader().readEncoded(query.machine(), query.query(), index, result);
-    }
-
-    private void reject(Connection connection, Packet.Query query, Packet.Refusal rejection) {
-        connection.send(node.group(), new Packet.Refused(query.requestId(), rejection));
+        });
+        machines.reader().readEncoded(query.machine(), query.query(), index, slot::hasCapacity, result);
     }
 }

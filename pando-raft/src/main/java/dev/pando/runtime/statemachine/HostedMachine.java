@@ -3,9 +3,12 @@ package dev.pando.runtime.statemachine;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
 import dev.pando.MachineType;
+import dev.pando.QueryFailedException;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.QueryFailures;
+import dev.pando.internal.QueryOutcome;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -60,10 +63,33 @@ final class HostedMachine<C, R> {
         return outcome;
     }
 
-    /** Runs an encoded query and returns the encoded result. */
-    byte[] query(byte[] encoded) {
-        R result = machine.query(type.commands().decode(encoded));
-        return type.results().encode(Objects.requireNonNull(result, "The state machine returned a null result."));
+    /** Runs an encoded query. A query changes nothing, so any failure, even an {@link Error}, is only its outcome. */
+    QueryOutcome query(byte[] encoded) {
+        C query;
+        R result;
+        try {
+            query = type.commands().decode(encoded);
+        } catch (Throwable thrown) {
+            return codecFailed("Decoding a query", thrown, "Use the same codecs in the client and the members.");
+        }
+        try {
+            result = machine.query(query);
+        } catch (Throwable thrown) {
+            return QueryOutcome.failed(QueryFailures.ofQuery(type, thrown));
+        }
+        if (result == null) {
+            return QueryOutcome.NULL;
+        }
+        try {
+            return QueryOutcome.of(Objects.requireNonNull(type.results().encode(result), "It returned no bytes."));
+        } catch (Throwable thrown) {
+            return codecFailed("Encoding the result of a query", thrown, "Check the members' result codec.");
+        }
+    }
+
+    private QueryOutcome codecFailed(String operation, Throwable thrown, String remedy) {
+        String problem = QueryFailures.describe(operation + " of state " + type + " on the member", thrown);
+        return QueryOutcome.failed(new QueryFailedException(problem + " " + remedy, thrown));
     }
 
     static void rethrowFatal(Throwable failure) {

@@ -2,15 +2,18 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.ClosedException;
 import dev.pando.MachineHaltedException;
+import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.QueryFailures;
+import dev.pando.internal.QueryOutcome;
 import dev.pando.runtime.context.NodeResources;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -62,14 +65,20 @@ public final class MachineReader {
      * Like {@link #read}, but with an encoded query and result. {@code result} completes on the state machine loop.
      *
      * @param machine the id of a registered state machine
+     * @param hasCapacity asked just before the query would run. If false, {@code result} is cancelled instead
      */
-    public void readEncoded(int machine, byte[] query, long index, CompletableFuture<byte[]> result) {
+    public void readEncoded(
+            int machine,
+            byte[] query,
+            long index,
+            BooleanSupplier hasCapacity,
+            CompletableFuture<QueryOutcome> result) {
         Runnable onApplied = () -> {
-            try {
-                result.complete(Objects.requireNonNull(machines.get(machine)).query(query));
-            } catch (RuntimeException | Error e) {
-                result.completeExceptionally(e);
-                HostedMachine.rethrowFatal(e);
+            if (hasCapacity.getAsBoolean()) {
+                HostedMachine<?, ?> hosted = machines.get(machine);
+                result.complete(hosted == null ? QueryOutcome.failed(notRunning(machine)) : hosted.query(query));
+            } else {
+                result.cancel(false);
             }
         };
         whenApplied(index, onApplied, result::completeExceptionally);
@@ -100,13 +109,22 @@ public final class MachineReader {
             return; // the caller is no longer waiting
         }
         HostedMachine<C, R> machine = (HostedMachine<C, R>) machines.get(id);
-        try {
-            R value = Objects.requireNonNull(machine).machine().query(query);
-            callbackLoop.executeHere(() -> result.complete(value));
-        } catch (RuntimeException | Error e) {
-            fail(result, e);
-            HostedMachine.rethrowFatal(e);
+        if (machine == null) {
+            fail(result, notRunning(id));
+            return;
         }
+        R value;
+        try {
+            value = machine.machine().query(query);
+        } catch (Throwable thrown) {
+            fail(result, QueryFailures.ofQuery(machine.type(), thrown));
+            return;
+        }
+        callbackLoop.executeHere(() -> result.complete(value));
+    }
+
+    private static NotDoneException notRunning(int id) {
+        return new NotDoneException("This member runs no state machine with id " + id + ". Check its status.");
     }
 
     /** Fails all pending reads. Must follow {@link HostedMachines#stop}, after which no read is added. */

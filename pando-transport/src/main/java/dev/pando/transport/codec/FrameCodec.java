@@ -38,6 +38,7 @@ public final class FrameCodec {
                     MembershipFrames.TYPES,
                     StatusFrames.TYPES,
                     TailFrames.TYPES,
+                    QueryFrames.TYPES,
                     StoredFrames.TYPES,
                     SnapshotFrames.TYPES,
                     MachineFrames.TYPES)

@@ -1,0 +1,293 @@
+package dev.pando.client.request;
+
+import dev.pando.Consistency;
+import dev.pando.EntryTooLargeException;
+import dev.pando.MachineHaltedException;
+import dev.pando.MachineType;
+import dev.pando.NoLeaderException;
+import dev.pando.NotDoneException;
+import dev.pando.RaftException;
+import dev.pando.client.connection.FailoverConnection;
+import dev.pando.client.connection.KnownAddresses;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.EventLoop;
+import dev.pando.internal.QueryFailures;
+import dev.pando.internal.QueryOutcome;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Packet.Refusal;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's pending state machine queries. A query has no side effects, so it is retried freely. Only a window of
+ * queries is in flight, which bounds what a member holds for this client. Runs on the client's event loop.
+ */
+final class PendingQueries {
+    private static final int MAX_IN_FLIGHT = 4096;
+    private static final long MAX_IN_FLIGHT_BYTES = 8 << 20;
+
+    /** How long other calls get to finish on a member before a halted query moves the connection. */
+    private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** How long a halt that every member has reported fails further queries without another round of failovers. */
+    private static final long HALT_MEMORY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Request.Context context;
+    private final EventLoop loop;
+    private final FailoverConnection connection;
+    private final KnownAddresses addresses;
+    private final BooleanSupplier isAdminResponseDue;
+    private final QueryWatchdog watchdog;
+
+    /** The queries that wait for a place in the window, in submission order. */
+    private final Set<QueryRequest> queued = new LinkedHashSet<>();
+
+    /** By state machine id, the latest halt that every reachable member has reported. */
+    private final Map<Integer, ClusterHalt> clusterHalts = new HashMap<>();
+
+    private int inFlight;
+    private long inFlightBytes;
+
+    /** The number of connections so far, which identifies the current one. */
+    private long connectionCount;
+
+    private record ClusterHalt(long index, long sinceNanos) {}
+
+    /** @param isAdminResponseDue whether a failover now could make the outcome of an admin operation unknown */
+    PendingQueries(Request.Context context, KnownAddresses addresses, BooleanSupplier isAdminResponseDue) {
+        this.context = context;
+        this.loop = context.loop();
+        this.connection = context.connection();
+        this.addresses = addresses;
+        this.isAdminResponseDue = isAdminResponseDue;
+        this.watchdog = new QueryWatchdog(loop, connection);
+    }
+
+    void add(
+            MachineType<?, ?> machine,
+            byte[] query,
+            Consistency consistency,
+            long timeoutNanos,
+            CompletableFuture<QueryOutcome> result) {
+        QueryRequest request = new QueryRequest(machine, query, consistency, result);
+        CompletableFuture<?> unused = result.whenComplete((value, failure) -> loop.execute(request::remove));
+        watchdog.onQueryAdded();
+        queued.add(request);
+        request.start(timeoutNanos);
+        fillWindow();
+    }
+
+    void onConnected() {
+        connectionCount++;
+        watchdog.onConnected();
+    }
+
+    void close() {
+        watchdog.close();
+    }
+
+    private void fillWindow() {
+        while (!queued.isEmpty() && inFlight < MAX_IN_FLIGHT && inFlightBytes < MAX_IN_FLIGHT_BYTES) {
+            QueryRequest next = queued.iterator().next();
+            queued.remove(next);
+            inFlight++;
+            inFlightBytes += next.query.length;
+            next.send();
+        }
+    }
+
+    private final class QueryRequest extends Request {
+        private final MachineType<?, ?> machine;
+        private final byte[] query;
+        private final Packet.Query.Freshness freshness;
+        private final CompletableFuture<QueryOutcome> result;
+
+        /** The members that have reported a halt, by the address at which they were reached. */
+        private final Map<String, MemberId> haltedMembers = new HashMap<>();
+
+        private @Nullable MachineHaltedException halt;
+
+        /** The chunks of the result that have arrived, or null if there are none. */
+        private @Nullable ByteBuffer partial;
+
+        /** The latest rejection of this query, or empty if there was none. */
+        private String lastError = "";
+
+        QueryRequest(
+                MachineType<?, ?> machine,
+                byte[] query,
+                Consistency consistency,
+                CompletableFuture<QueryOutcome> result) {
+            super(context, result::completeExceptionally);
+            this.machine = machine;
+            this.query = query;
+            this.freshness = switch (consistency) {
+                case LINEARIZABLE -> Packet.Query.Freshness.LINEARIZABLE;
+                case LEASE -> Packet.Query.Freshness.LEASE;
+                case LOCAL -> Packet.Query.Freshness.LOCAL;
+            };
+            this.result = result;
+        }
+
+        @Override
+        void send() {
+            FailoverConnection.Peer peer = connection.peer();
+            if (peer == null) {
+                return;
+            }
+            int maxBytes = Packet.Query.maxBytes(peer.maxEntryBytes());
+            if (query.length > maxBytes) {
+                fail(new EntryTooLargeException("The query of state " + machine + " is " + query.length
+                        + " bytes, which exceeds the limit of " + maxBytes + " bytes (maxEntryBytes plus 4 MiB). It"
+                        + " was not sent. Use a smaller query."));
+            } else if (connection.isUp() && !queued.contains(this)) {
+                sendTo(peer);
+            }
+        }
+
+        private void sendTo(FailoverConnection.Peer peer) {
+            if (halt != null && haltedMembers.containsKey(peer.address())) {
+                failHalted(halt); // the failovers have come full circle, so the other members are unreachable
+                return;
+            }
+            Packet.MachineRef target = peer.level() >= ProtocolLevel.MACHINE_CATALOG
+                    ? new Packet.MachineRef(machine.name(), machine.kind())
+                    : null;
+            if (!connection.send(new Packet.Query(id, machine.id(), freshness, query, target))) {
+                retryOrFail(null); // the send queue is full
+            }
+        }
+
+        @Override
+        void onResponse(Packet response) {
+            watchdog.onResponse();
+            if (response instanceof Packet.QueryReply reply) {
+                complete(QueryOutcome.of(reply.result()));
+            } else if (response instanceof Packet.QueryChunk chunk) {
+                onChunk(chunk);
+            } else if (response instanceof Packet.QueryNull) {
+                complete(QueryOutcome.NULL);
+            } else if (response instanceof Packet.QueryThrew threw) {
+                complete(QueryOutcome.failed(QueryFailures.fromPacket(machine, threw)));
+            } else if (response instanceof Packet.QueryHalted halted) {
+                onHalted(new MachineHaltedException(halted.detail(), halted.index()));
+            }
+        }
+
+        private void complete(QueryOutcome outcome) {
+            remove();
+            result.complete(outcome);
+        }
+
+        @SuppressWarnings("ByteBufferBackingArray") // the buffer is allocated here
+        private void onChunk(Packet.QueryChunk chunk) {
+            if (chunk.offset() == 0 && chunk.totalBytes() <= Packet.Query.maxBytes(peer().maxEntryBytes())) {
+                partial = ByteBuffer.allocate(chunk.totalBytes());
+            }
+            ByteBuffer received = partial;
+            if (received == null || received.position() != chunk.offset() || received.limit() != chunk.totalBytes()) {
+                connection.failOver("The member sent a chunk that does not continue the result of a query.");
+            } else if (!received.put(chunk.bytes().duplicate()).hasRemaining()) {
+                complete(QueryOutcome.of(received.array()));
+            }
+        }
+
+        @Override
+        void onDisconnected() {
+            partial = null;
+        }
+
+        @Override
+        void onRejection(Refusal rejection) {
+            lastError = " " + rejection.detail();
+            if (rejection.code() == Refusal.Code.HALTED) {
+                onHalted(new MachineHaltedException(rejection.detail(), 0)); // protocol level 1 carries no index
+            } else {
+                super.onRejection(rejection);
+            }
+        }
+
+        /** Tries the next member, unless all are known to have halted. */
+        private void onHalted(MachineHaltedException halted) {
+            halt = halted;
+            haltedMembers.put(peer().address(), peer().id());
+            ClusterHalt known = clusterHalts.get(machine.id());
+            if (known != null
+                    && known.index() == halted.index()
+                    && loop.nanoTime() - known.sinceNanos() < HALT_MEMORY_NANOS) {
+                fail(halted);
+            } else if (Set.copyOf(haltedMembers.values()).size() == addresses.memberCount()) {
+                failHalted(halted);
+            } else {
+                failOverLater(connectionCount, halted);
+            }
+        }
+
+        private void failHalted(MachineHaltedException halted) {
+            clusterHalts.put(machine.id(), new ClusterHalt(halted.index(), loop.nanoTime()));
+            fail(halted);
+        }
+
+        private void failOverLater(long haltedOn, MachineHaltedException halted) {
+            loop.schedule(HALTED_BACKOFF_NANOS, () -> {
+                if (!isPending() || connectionCount != haltedOn) {
+                    return;
+                }
+                if (isAdminResponseDue.getAsBoolean()) {
+                    watchdog.onResponse(); // the member has responded, so the watchdog must not fail over either
+                    failOverLater(haltedOn, halted);
+                } else {
+                    connection.failOver(Objects.requireNonNull(halted.getMessage()));
+                }
+            });
+        }
+
+        /** Returns the member that a response came from. */
+        private FailoverConnection.Peer peer() {
+            return Objects.requireNonNull(connection.peer());
+        }
+
+        @Override
+        @Nullable
+        RaftException rejectionError(Refusal rejection) {
+            return rejection.code() == Refusal.Code.INVALID
+                    ? new NotDoneException(
+                            "The member rejected the read of state " + machine + ": " + rejection.detail())
+                    : null;
+        }
+
+        @Override
+        RaftException timeoutError(long timeoutNanos) {
+            return halt != null
+                    ? halt
+                    : new NoLeaderException("The read of state " + machine + " got no response within "
+                            + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms. Try again." + lastError
+                            + addresses.errors());
+        }
+
+        @Override
+        boolean remove() {
+            if (!super.remove()) {
+                return false;
+            }
+            watchdog.onQueryRemoved();
+            if (!queued.remove(this)) {
+                inFlight--;
+                inFlightBytes -= query.length;
+                if (!queued.isEmpty()) {
+                    loop.execute(PendingQueries.this::fillWindow);
+                }
+            }
+            return true;
+        }
+    }
+}

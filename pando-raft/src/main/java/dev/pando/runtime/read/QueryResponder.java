@@ -1,0 +1,165 @@
+package dev.pando.runtime.read;
+
+import dev.pando.internal.EventLoop;
+import dev.pando.transport.Connection;
+import dev.pando.transport.Packet;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the query responses of one client connection, with back-pressure. A response waits until the connection takes
+ * it, and further queries wait, without running, while responses do. So no response is dropped, and a slow link holds
+ * at most one result plus twice {@link #HIGH_WATER_BYTES}. Runs on the node's loop, except where stated.
+ */
+final class QueryResponder {
+    /** The limit for unsent responses, and separately for the connection's send queue. */
+    private static final int HIGH_WATER_BYTES = 1 << 20;
+
+    /** The limit for unanswered queries. A client's own window is smaller. */
+    private static final int MAX_QUERY_BYTES = 16 << 20;
+
+    /** The memory charged for a query or packet, apart from its content. */
+    private static final int OVERHEAD_BYTES = 256;
+
+    /** The most deferred queries that are resumed at once. Those that find no capacity are deferred again. */
+    private static final int RESUME_BATCH = 32;
+
+    /** A connection does not report when its send queue drains, so it is polled. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final EventLoop loop;
+    private final Connection connection;
+    private final long group;
+    private final Queue<Unsent> unsent = new ArrayDeque<>();
+
+    /** The queries that wait for capacity, by order of arrival. */
+    private final TreeMap<Long, Runnable> deferred = new TreeMap<>();
+
+    /** The size of the responses that the connection has not taken yet, counted from when they are built. */
+    private final AtomicLong unsentBytes = new AtomicLong();
+
+    private long queryBytes;
+    private long arrivals;
+    private boolean isPollScheduled;
+    private volatile boolean isClosed;
+
+    /** @param queryBytes the charge of the query that this packet finishes answering, or 0 if more packets follow */
+    private record Unsent(Packet packet, long queryBytes) {}
+
+    QueryResponder(EventLoop loop, Connection connection, long group) {
+        this.loop = loop;
+        this.connection = connection;
+        this.group = group;
+    }
+
+    /** Admits a query. If too many are unanswered, tells the client to retry and returns null. */
+    @Nullable
+    Slot admit(Packet.Query query) {
+        if (queryBytes < MAX_QUERY_BYTES) {
+            Slot slot = new Slot(++arrivals, OVERHEAD_BYTES + query.query().length);
+            queryBytes += slot.bytes;
+            return slot;
+        }
+        String why = "The member holds " + queryBytes + " bytes of this client's unanswered queries; retry.";
+        Packet.Refusal busy = new Packet.Refusal(Packet.Refusal.Code.BUSY, null, why);
+        if (!connection.send(group, new Packet.Refused(query.requestId(), busy))) {
+            connection.close(); // the client retries its queries on a new connection
+        }
+        return null;
+    }
+
+    void close() {
+        isClosed = true;
+        unsent.clear();
+        deferred.clear();
+    }
+
+    private void proceed() {
+        while (!unsent.isEmpty()
+                && connection.queuedBytes() < HIGH_WATER_BYTES
+                && connection.send(group, unsent.element().packet())) {
+            Unsent sent = unsent.remove();
+            unsentBytes.addAndGet(-size(sent.packet()));
+            queryBytes -= sent.queryBytes();
+        }
+        for (int i = 0; i < RESUME_BATCH && !deferred.isEmpty() && unsentBytes.get() < HIGH_WATER_BYTES; i++) {
+            deferred.pollFirstEntry().getValue().run();
+        }
+        pollIfWaiting();
+    }
+
+    private void pollIfWaiting() {
+        if (!isPollScheduled && !(unsent.isEmpty() && deferred.isEmpty())) {
+            isPollScheduled = true;
+            loop.schedule(POLL_NANOS, () -> {
+                isPollScheduled = false;
+                proceed();
+            });
+        }
+    }
+
+    private static long size(Packet packet) {
+        long content = 0;
+        if (packet instanceof Packet.QueryReply reply) {
+            content = reply.result().length;
+        } else if (packet instanceof Packet.QueryChunk chunk) {
+            content = chunk.bytes().remaining();
+        } else if (packet instanceof Packet.QueryThrew threw && threw.message() != null) {
+            content = threw.message().length();
+        }
+        return OVERHEAD_BYTES + content;
+    }
+
+    /** An admitted query, until its response is sent. */
+    final class Slot {
+        private final long arrival;
+        private final long bytes;
+
+        private Slot(long arrival, long bytes) {
+            this.arrival = arrival;
+            this.bytes = bytes;
+        }
+
+        /** Starts the query now, or behind the queries that wait for capacity. */
+        void run(Runnable query) {
+            if (deferred.isEmpty()) {
+                query.run();
+            } else {
+                deferred.put(arrival, query);
+            }
+        }
+
+        /** Returns whether the query may produce its result now. Called by any thread. */
+        boolean hasCapacity() {
+            return !isClosed && unsentBytes.get() < HIGH_WATER_BYTES;
+        }
+
+        /** Starts the query again once there is capacity. Called by any thread. */
+        void defer(Runnable query) {
+            loop.execute(() -> {
+                if (!isClosed) {
+                    deferred.put(arrival, query);
+                    pollIfWaiting();
+                }
+            });
+        }
+
+        /** Sends the response, which must not be empty. Called by any thread. */
+        void respond(List<Packet> response) {
+            response.forEach(packet -> unsentBytes.addAndGet(size(packet)));
+            loop.execute(() -> {
+                if (!isClosed) {
+                    for (int i = 0; i < response.size(); i++) {
+                        unsent.add(new Unsent(response.get(i), i == response.size() - 1 ? bytes : 0));
+                    }
+                    proceed();
+                }
+            });
+        }
+    }
+}

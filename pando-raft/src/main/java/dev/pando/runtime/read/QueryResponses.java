@@ -1,0 +1,71 @@
+package dev.pando.runtime.read;
+
+import dev.pando.MachineHaltedException;
+import dev.pando.internal.QueryFailures;
+import dev.pando.internal.QueryOutcome;
+import dev.pando.runtime.context.Rejections;
+import dev.pando.transport.Packet;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds the packets that answer a query, at the protocol level of its client. Stateless. */
+final class QueryResponses {
+    /** Small enough that a client on a slow link receives a packet before it considers the member unresponsive. */
+    private static final int CHUNK_BYTES = 32 << 10;
+
+    private QueryResponses() {}
+
+    static List<Packet> of(Packet.Query query, QueryOutcome outcome, int maxEntryBytes) {
+        RuntimeException failure = outcome.failure();
+        if (failure != null) {
+            return isLevelTwo(query)
+                    ? List.of(QueryFailures.toPacket(query.requestId(), failure))
+                    : invalid(query, QueryFailures.describe("The query", failure));
+        }
+        byte[] result = outcome.result();
+        if (result == null) {
+            return isLevelTwo(query)
+                    ? List.of(new Packet.QueryNull(query.requestId()))
+                    : invalid(query, "The state machine returned a null result, which needs protocol level 2.");
+        }
+        int maxBytes = isLevelTwo(query) ? Packet.Query.maxBytes(maxEntryBytes) : Packet.QueryReply.MAX_BYTES;
+        if (result.length > maxBytes) {
+            return invalid(
+                    query,
+                    "The query result is " + result.length + " bytes, which exceeds the limit of " + maxBytes
+                            + " bytes for a response. Query less data at a time.");
+        }
+        return isLevelTwo(query) && result.length > CHUNK_BYTES
+                ? chunks(query.requestId(), result)
+                : List.of(new Packet.QueryReply(query.requestId(), result));
+    }
+
+    /** Answers a query that did not run, because its state machine has halted or the member has stopped. */
+    static List<Packet> notRun(Packet.Query query, Throwable reason) {
+        Packet.Refusal rejection = Rejections.of(reason);
+        return List.of(
+                isLevelTwo(query) && reason instanceof MachineHaltedException halted
+                        ? new Packet.QueryHalted(query.requestId(), halted.index(), rejection.detail())
+                        : new Packet.Refused(query.requestId(), rejection));
+    }
+
+    static List<Packet> invalid(Packet.Query query, String why) {
+        return List.of(
+                new Packet.Refused(query.requestId(), new Packet.Refusal(Packet.Refusal.Code.INVALID, null, why)));
+    }
+
+    /** A client states the target exactly if its connection is at protocol level 2 or higher. */
+    private static boolean isLevelTwo(Packet.Query query) {
+        return query.target() != null;
+    }
+
+    private static List<Packet> chunks(long requestId, byte[] result) {
+        List<Packet> chunks = new ArrayList<>();
+        for (int offset = 0; offset < result.length; offset += CHUNK_BYTES) {
+            ByteBuffer bytes = ByteBuffer.wrap(result, offset, Math.min(CHUNK_BYTES, result.length - offset));
+            chunks.add(new Packet.QueryChunk(requestId, result.length, offset, bytes));
+        }
+        return chunks;
+    }
+}
