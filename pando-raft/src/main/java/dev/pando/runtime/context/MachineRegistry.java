@@ -27,21 +27,6 @@ public final class MachineRegistry {
         machines.forEach(spec -> byId.put(spec.type().id(), spec.type()));
     }
 
-    /** Returns why an entry for this state machine (0 for a raw append) cannot be accepted, or null if it can. */
-    public @Nullable String misdirected(int machine) {
-        if (machine == 0) {
-            return machines.isEmpty()
-                    ? null
-                    : "This cluster's log belongs to its state machines. Submit a command instead of appending.";
-        }
-        boolean isKnown = machines.stream().anyMatch(spec -> spec.type().id() == machine)
-                || (!machines.isEmpty() && machine == SKIP_COMMANDS.id());
-        return isKnown
-                ? null
-                : "The leader has no state machine with id " + machine + "; it has: " + machineNames()
-                        + ". Register the same state machines on every member.";
-    }
-
     /** Returns the id of the state machine with this name. */
     public static int idOf(String name) {
         return new MachineType<>(name, Codec.bytes(), Codec.bytes()).id();
@@ -77,6 +62,49 @@ public final class MachineRegistry {
                 .map(spec ->
                         new Packet.MachineRef(spec.type().name(), spec.type().kind()))
                 .toList();
+    }
+
+    /**
+     * Returns why a client's call does not fit this member's state machines, or null if it does. Clients cannot call
+     * the built-in state machine.
+     *
+     * @param machine the id that the call carries
+     * @param target the state machine that the client means, or null if it has not stated one
+     */
+    public @Nullable String mismatch(int machine, Packet.@Nullable MachineRef target) {
+        MachineType<?, ?> registered = type(machine);
+        if (registered != null) {
+            return target == null ? null : mismatch(registered, target);
+        }
+        String wanted = target == null ? "with id " + machine : describe(target.name(), target.kind());
+        return withRegistered("This member has no state machine " + wanted
+                + ". Correct the name, or register the state machine on every member.");
+    }
+
+    private @Nullable String mismatch(MachineType<?, ?> registered, Packet.MachineRef target) {
+        if (!registered.name().equals(target.name())) {
+            return withRegistered("This member has no state machine " + describe(target.name(), target.kind())
+                    + "; its id belongs to " + describe(registered.name(), registered.kind())
+                    + ". Correct the name.");
+        }
+        if (!target.kind().isEmpty() && !areCompatible(target.kind(), registered.kind())) {
+            return withRegistered("The call is for state machine " + describe(target.name(), target.kind())
+                    + ", but this member has " + describe(registered.name(), registered.kind())
+                    + ". Use the type that the members registered, or another name.");
+        }
+        return null;
+    }
+
+    private static String describe(String name, String kind) {
+        return "'" + name + "' " + (kind.isEmpty() ? "without a kind" : "of kind '" + kind + "'");
+    }
+
+    private String withRegistered(String problem) {
+        String registered = machines.stream()
+                .map(RegisteredMachine::type)
+                .map(type -> type.kind().isEmpty() ? type.name() : type.name() + " (" + type.kind() + ")")
+                .collect(Collectors.joining(", "));
+        return problem + " Registered state machines: " + (registered.isEmpty() ? "none" : registered) + ".";
     }
 
     /** Returns the catalog of a cluster whose members all have these state machines. */
