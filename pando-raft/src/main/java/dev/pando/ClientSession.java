@@ -31,6 +31,17 @@ public interface ClientSession {
     CompletableFuture<Void> renew();
 
     /**
+     * Ends the session, which frees its place among the cluster's 4,096 client sessions. Later requests in it fail, and
+     * so may those in flight. Ending a session that no longer exists succeeds. In a cluster at protocol level 1, this
+     * does nothing and the session is left to expire.
+     *
+     * @return a future that fails with {@link OutcomeUnknownException} if no leader responds in time; retrying is safe
+     */
+    default CompletableFuture<Void> end() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
      * Appends payloads in order, with consecutive sequence numbers starting at {@code firstNumber}.
      *
      * @param payloads 1 to {@link #REMEMBERED} payloads of at most {@link RaftOptions#maxEntryBytes} each; must not be
@@ -51,8 +62,8 @@ public interface ClientSession {
     /**
      * Returns a state machine handle whose commands use this session's sequence numbers: the first command submitted
      * gets {@code firstNumber}, the next {@code firstNumber + 1}, and so on. {@link Machine#submitAsync} fails like
-     * {@link #append}, or with {@link CommandRejectedException}. Reads use no sequence number and are served by the
-     * member as usual.
+     * {@link #append}, with {@link CommandRejectedException}, or with {@link MachineHaltedException} if the state
+     * machine has halted on this member. Reads use no sequence number and are served by the member as usual.
      *
      * @throws IllegalArgumentException if the state machine was not registered
      */

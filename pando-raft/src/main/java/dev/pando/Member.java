@@ -36,7 +36,8 @@ public interface Member extends AutoCloseable {
      * @param timeToLive how long the session may be idle before it expires, in replicated time; clamped to between 1 s
      *     and 24 h
      * @return a future that fails with {@link NoLeaderException} if no leader opened the session within
-     *     {@link RaftOptions#appendTimeout}. If the session is opened after all, it expires unused
+     *     {@link RaftOptions#appendTimeout}. If the session is opened after all, it expires unused. It fails with
+     *     {@link NotDoneException} if the cluster has 4,096 client sessions and all are in use
      */
     CompletableFuture<ClientSession> openClientSession(Duration timeToLive);
 

@@ -76,9 +76,9 @@ public interface PandoClient extends AutoCloseable {
      * @throws EntryTooLargeException if the payload exceeds the cluster's maximum entry size; it was not appended
      * @throws OutcomeUnknownException if, after the payload was sent, no response arrives in time, the client is
      *     closed, or the thread is interrupted (its interrupt status stays set). The payload may still be committed, at
-     *     most once. Also thrown if the client's session expired or was evicted; the payload may have been committed
-     *     before that
-     * @throws NotDoneException if the timeout or interrupt happens before the payload was sent; it will not be appended
+     *     most once. Also thrown if the client's session expired or was evicted while an attempt had no response
+     * @throws NotDoneException if the cluster rejects the payload, or the timeout or interrupt happens before it was
+     *     sent; it will not be appended
      * @throws ClosedException if the client is already closed; the payload was not appended
      */
     Appended append(byte[] payload);
@@ -90,13 +90,13 @@ public interface PandoClient extends AutoCloseable {
      *
      * <ul>
      *   <li>Timeouts are 30 s. Up to 1,024 commands and payloads, or 16 MiB, may be pending.
-     *   <li>If a member's state machines have halted, the client tries other members until the timeout. It throws no
-     *       {@link MachineHaltedException}, but includes that exception's text in its own.
+     *   <li>If a command's state machine has halted on the member, the client tries each other member once before it
+     *       throws {@link MachineHaltedException}. With members at protocol level 1, it tries until the timeout.
      *   <li>{@link Consistency#LOCAL} reads may return older state after a failover to another member.
-     *   <li>A command for a state machine that the members have not registered fails with an
-     *       {@link OutcomeUnknownException} that says so. A read that the member finds invalid, or for which the state
+     *   <li>A command for a state machine that the members have not registered fails with a
+     *       {@link NotDoneException} that says so. A read that the member finds invalid, or for which the state
      *       machine throws, fails with {@link NotDoneException}.
-     *   <li>Results larger than 4 MiB are not sent. Such a command fails with {@link OutcomeUnknownException}, and such
+     *   <li>Results above {@link RaftOptions#maxEntryBytes} plus 4 MiB are not sent. Such a command fails with {@link OutcomeUnknownException}, and such
      *       a read with {@link NotDoneException}.
      * </ul>
      *
@@ -280,7 +280,8 @@ public interface PandoClient extends AutoCloseable {
 
     /**
      * Closes the client. Pending appends fail with {@link OutcomeUnknownException} if they were sent, and with
-     * {@link NotDoneException} otherwise. This method is idempotent.
+     * {@link NotDoneException} otherwise. It waits up to 500 ms for the cluster to end the client's session, which
+     * otherwise expires. This method is idempotent.
      */
     @Override
     void close();

@@ -65,6 +65,9 @@ final class ClientEngine implements FailoverConnection.Owner {
     private final PendingCalls calls = new PendingCalls();
     private final Set<TailStream> tails = ConcurrentHashMap.newKeySet();
 
+    /** Completes when the loop is closed. */
+    private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<@Nullable Void>();
+
     /** Set by the loop before it fails the pending calls. A thread that submits a call later fails that call itself. */
     private volatile @Nullable ClosedException closed;
 
@@ -155,7 +158,11 @@ final class ClientEngine implements FailoverConnection.Owner {
     BufferedListener tail(long from, boolean follow) {
         TailStream tail = new TailStream(loop, transport, random, addresses, from, follow, tails::remove);
         tails.add(tail);
-        loop.execute(() -> tail.start(peerAddress()));
+        loop.execute(() -> {
+            if (closed == null) {
+                tail.start(peerAddress());
+            }
+        });
         ClosedException why = closed;
         if (why != null) {
             tail.failListener("the client is closed.", why);
@@ -185,17 +192,13 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     /**
-     * Fails all pending calls, then stops the loop.
+     * Fails all pending calls, ends the session if the cluster responds promptly, then stops the loop.
      *
      * @param cause the failure that stops the client, or null if the application closed it
      */
     CompletableFuture<@Nullable Void> close(@Nullable Throwable cause) {
-        CompletableFuture<@Nullable Void> done = new CompletableFuture<@Nullable Void>();
-        loop.execute(() -> {
-            shutDown(cause);
-            done.complete(null);
-        });
-        return done;
+        loop.execute(() -> shutDown(cause));
+        return terminated;
     }
 
     @Override
@@ -229,7 +232,9 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public void onPacket(Packet packet) {
-        if (packet instanceof Packet.Appended appended) {
+        if (closed != null) {
+            appender.receivedAfterClose(packet);
+        } else if (packet instanceof Packet.Appended appended) {
             appender.received(appended);
         } else if (packet instanceof Packet.CommandResults results) {
             appender.received(results);
@@ -276,6 +281,7 @@ final class ClientEngine implements FailoverConnection.Owner {
                 ? new ClosedException("The client is closed.")
                 : new ClosedException("The client has stopped: " + cause, cause);
         closed = why;
+        boolean isGraceful = false;
         try {
             failInbox(why);
             appender.close("The client was closed.");
@@ -283,11 +289,24 @@ final class ClientEngine implements FailoverConnection.Owner {
             List.copyOf(leaveRequests).forEach(request -> request.fail("The client was closed."));
             requests.close(why);
             tails.forEach(tail -> tail.end("the client was closed."));
-            connection.close();
+            isGraceful = cause == null;
         } finally {
             calls.failAll();
             limiter.close();
+            if (isGraceful) {
+                appender.endSession(this::terminate);
+            } else {
+                terminate();
+            }
+        }
+    }
+
+    private void terminate() {
+        try {
+            connection.close();
+        } finally {
             loop.close();
+            terminated.complete(null);
         }
     }
 
@@ -314,7 +333,11 @@ final class ClientEngine implements FailoverConnection.Owner {
     private <T extends @Nullable Object> CompletableFuture<T> call(Consumer<CompletableFuture<T>> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         calls.add(result, () -> result.completeExceptionally(Objects.requireNonNull(closed)));
-        loop.execute(() -> task.accept(result));
+        loop.execute(() -> {
+            if (closed == null) { // the loop outlives the calls while the session ends
+                task.accept(result);
+            }
+        });
         return result;
     }
 

@@ -172,7 +172,7 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Submits a command and waits for its encoded {@code CommandOutcome}. */
-    byte[] submit(int machine, byte[] command, long timeoutNanos) {
+    byte[] submit(MachineType<?, ?> machine, byte[] command, long timeoutNanos) {
         ClientCommand pending = new ClientCommand(machine, command, true);
         return submit(pending, pending.outcome(), timeoutNanos);
     }
@@ -181,7 +181,7 @@ public final class RemoteClient implements PandoClient {
      * Submits a command asynchronously. The future completes on the callback thread; cancelling it withdraws the
      * command if it has not been sent.
      */
-    CompletableFuture<byte[]> submitAsync(int machine, byte[] command) {
+    CompletableFuture<byte[]> submitAsync(MachineType<?, ?> machine, byte[] command) {
         ClientCommand pending = new ClientCommand(machine, command, false);
         try {
             checkOpen();
@@ -442,7 +442,7 @@ public final class RemoteClient implements PandoClient {
         return new IllegalStateException("The client failed with an unexpected error.", e.getCause());
     }
 
-    /** Waits for the engine to shut down and its thread to end, which is quick because the engine never blocks. */
+    /** Waits for the engine to shut down and its thread to end, which takes half a second at most. */
     private void awaitShutdown(CompletableFuture<?> ended) {
         try {
             try {

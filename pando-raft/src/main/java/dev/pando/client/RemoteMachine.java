@@ -36,13 +36,13 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
     }
 
     private R submit(C command, long timeoutNanos) {
-        return result(type, client.submit(type.id(), type.commands().encode(command), timeoutNanos));
+        return result(type, client.submit(type, type.commands().encode(command), timeoutNanos));
     }
 
     @Override
     public CompletableFuture<R> submitAsync(C command) {
         CompletableFuture<byte[]> outcome =
-                client.submitAsync(type.id(), type.commands().encode(command));
+                client.submitAsync(type, type.commands().encode(command));
         return decoded(outcome, bytes -> result(type, bytes), Runnable::run);
     }
 

@@ -54,7 +54,7 @@ public final class ThreadlessClient {
      */
     public <C, R> CompletableFuture<R> submit(MachineType<C, R> type, C command) {
         byte[] encoded = type.commands().encode(command);
-        ClientCommand pending = new ClientCommand(type.id(), encoded, false);
+        ClientCommand pending = new ClientCommand(type, encoded, false);
         limiter.forceAcquire(encoded.length);
         engine.submit(pending);
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);

@@ -3,6 +3,7 @@ package dev.pando.internal;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ public final class InflightWindow<T extends InflightWindow.Item> {
     private long cursor = 1;
     private long end = 1;
 
+    /** Appends from this sequence number on are neither sent nor numbered. */
+    private long limit = Long.MAX_VALUE;
+
     private long bytes;
 
     /** An append. Its payload must not change while it is in the window. */
@@ -35,6 +39,11 @@ public final class InflightWindow<T extends InflightWindow.Item> {
 
         /** The id of the command's state machine, or 0 for a raw append. */
         int machine();
+
+        /** The name and kind of the command's state machine, or null if they are not stated. */
+        default Packet.@Nullable MachineRef target() {
+            return null;
+        }
 
         /** Marks the append as sent. Returns false if it was withdrawn and must not get a sequence number. */
         boolean markSent();
@@ -95,7 +104,13 @@ public final class InflightWindow<T extends InflightWindow.Item> {
         first = 1;
         cursor = 1;
         end = 1;
+        limit = Long.MAX_VALUE;
         return unacknowledged;
+    }
+
+    /** Stops sending the appends from this sequence number on, until the next call or {@link #reset}. */
+    public void sendOnlyBefore(long sequence) {
+        limit = sequence;
     }
 
     /** Causes all unacknowledged appends to be sent again. */
@@ -105,7 +120,7 @@ public final class InflightWindow<T extends InflightWindow.Item> {
 
     /**
      * Builds the next packet, or returns null if there is nothing to send. Retries come first, then appends from the
-     * queue. A packet's payloads have consecutive sequence numbers and are for one state machine. They are offered
+     * queue. A packet's payloads have consecutive sequence numbers and have the same target. They are offered
      * again until {@link #sent} is called.
      */
     public Packet.@Nullable Append nextPacket(long session, long openedIndex, Queue<T> queue) {
@@ -117,9 +132,10 @@ public final class InflightWindow<T extends InflightWindow.Item> {
             return null;
         }
         int machine = append.machine();
+        Packet.MachineRef target = append.target();
         List<byte[]> payloads = new ArrayList<>((int) Math.min(MAX_INITIAL_PAYLOADS, end - cursor + queue.size()));
         long packetBytes = 0;
-        while (append != null && append.machine() == machine) {
+        while (append != null && append.machine() == machine && Objects.equals(append.target(), target)) {
             byte[] payload = append.payload();
             packetBytes += payload.length;
             if (!isValidPacketSize(payloads.size() + 1, packetBytes, maxPacketBytes)) {
@@ -128,7 +144,7 @@ public final class InflightWindow<T extends InflightWindow.Item> {
             payloads.add(payload);
             append = getOrAssign(cursor + payloads.size(), queue);
         }
-        return new Packet.Append(session, openedIndex, cursor, false, machine, payloads);
+        return new Packet.Append(session, openedIndex, cursor, false, machine, payloads, target);
     }
 
     /** Whether a packet may hold so many payloads of this total size. A single payload may exceed the limit. */
@@ -144,7 +160,9 @@ public final class InflightWindow<T extends InflightWindow.Item> {
 
     /** Like {@link #get}, but assigns the next unused sequence number to a queued append, if capacity allows. */
     private @Nullable T getOrAssign(long sequence, Queue<T> queue) {
-        if (sequence < end) {
+        if (sequence >= limit) {
+            return null;
+        } else if (sequence < end) {
             return get(sequence);
         }
         while (!queue.isEmpty() && hasCapacity.getAsBoolean()) {

@@ -34,7 +34,7 @@ final class CommandsTest {
 
     private CompletableFuture<String> submit(ClientEngine client, MachineType<String, String> type, String command) {
         byte[] encoded = command.getBytes(UTF_8);
-        ClientCommand pending = new ClientCommand(type.id(), encoded, false);
+        ClientCommand pending = new ClientCommand(type, encoded, false);
         world.room.forceAcquire(encoded.length);
         client.submit(pending);
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);

@@ -87,6 +87,14 @@ public sealed interface Packet {
     record SessionOpened(long requestId, long session, long index) implements Packet {}
 
     /**
+     * Ends a client session. Safe to retry. Answered by {@link AppendRefused}, whose code is {@code NO_SESSION} once
+     * the session has ended. Needs protocol level 2.
+     *
+     * @param opened the index of the entry that opened the session
+     */
+    record CloseSession(long session, long opened, boolean forwarded) implements Packet {}
+
+    /**
      * Confirms that appends are committed: {@code count} sequence numbers from {@code firstSequence} on received
      * consecutive indexes from {@code firstIndex} on, all in this term. A count of 0 means that the entry at
      * {@code firstIndex} renewed the session.

@@ -45,18 +45,14 @@ final class SessionMutants {
             Mutant.of(
                     "s24-client-retries-in-a-new-session",
                     "A client that connects again sends what is not acknowledged in a new session.",
-                    RAFT.edit("client/append/ClientAppender", """
-                            progressNanos = loop.nanoTime();
-                            isProbing = !window.isEmpty();
-                            retryAll();
-                            """, """
-                            progressNanos = loop.nanoTime();
+                    RAFT.edit("client/append/ClientAppender", "pacer.connected(!window.isEmpty());", """
                             List<ClientAppend> again = window.reset();
                             for (int i = again.size() - 1; i >= 0; i--) {
                                 waiting.addFirst(again.get(i));
                             }
-                            newSession();
-                            retryAll();
+                            keepAlive.stop();
+                            session.replace();
+                            pacer.connected(false);
                             """),
                     RAFT.edit(
                             "client/append/ClientAppend",

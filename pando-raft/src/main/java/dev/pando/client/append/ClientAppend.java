@@ -14,11 +14,14 @@ public class ClientAppend implements InflightWindow.Item {
     private final boolean isPrivate;
     private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
+    /** How many transmissions in the current session were not rejected. Accessed only on the client's event loop. */
+    private int openTransmissions;
+
     /** The append's progress. The caller's withdrawal races with the loop's send; the first one wins. */
     private enum State {
         /** Not sent, and has no sequence number. */
         WAITING,
-        /** Has a sequence number, which cannot be reassigned. The append may take effect. */
+        /** Has a sequence number. The append may take effect. */
         SENT,
         /** Withdrawn before it was sent. The append has no effect. */
         WITHDRAWN
@@ -71,6 +74,24 @@ public class ClientAppend implements InflightWindow.Item {
     @Override
     public final boolean markSent() {
         return state.compareAndSet(State.WAITING, State.SENT);
+    }
+
+    final void transmitted() {
+        openTransmissions++;
+    }
+
+    final void transmissionRejected() {
+        openTransmissions--;
+    }
+
+    final boolean mayBeInLog() {
+        return openTransmissions != 0;
+    }
+
+    /** Makes a sent append unsent again. Allowed only if it can never enter the log under its sequence number. */
+    final void markUnsent() {
+        openTransmissions = 0;
+        state.set(State.WAITING);
     }
 
     /** Returns false if the append was already sent or withdrawn. */

@@ -1,31 +1,27 @@
 package dev.pando.client.append;
 
 import dev.pando.Appended;
+import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.client.connection.FailoverConnection;
+import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.InflightWindow;
-import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages a client's session and its in-flight appends. It opens the session for the first payload, assigns sequence
- * numbers, and retries under the same numbers, through any member, until the payloads are committed. It also keeps the
- * session alive while the client is idle. Runs on the client's event loop.
- *
- * <p>A payload never gets a second sequence number. If the cluster has dropped the session, payloads sent in it may
- * have taken effect, so they fail with {@link OutcomeUnknownException} (§6.3).
+ * Sends a client's appends. It opens a session for the first payload, assigns sequence numbers, and retries under the
+ * same numbers, through any member, until the payloads are committed. A payload gets a second sequence number only if
+ * it provably never entered the log under the first (see {@link RejectedSession}). Runs on the client's event loop.
  */
 public final class ClientAppender {
     private static final int MAX_PACKET_BYTES = 256 << 10;
@@ -37,68 +33,38 @@ public final class ClientAppender {
     private static final int MAX_PACKETS_IN_FLIGHT = 16;
 
     private static final long QUEUE_FULL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long INITIAL_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long MAX_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
-    private static final long FAILOVER_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Members cache this many bytes of results per session, so the results in flight should not exceed it. */
-    private static final int MAX_RESULT_BYTES_IN_FLIGHT = 1 << 20;
-
-    /** The overhead that members count for each cached result. */
-    private static final int RESULT_OVERHEAD_BYTES = 128;
+    /** How long a rejected session waits for the responses that would settle the appends in doubt. */
+    private static final long LATE_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final String RESULT_LOST =
             "The command took effect once, but its result is no longer cached or is too large to send to a client.";
+    private static final String OUTCOME_LOST = "The cluster no longer knows whether it accepted the payload.";
 
     private final EventLoop loop;
     private final FailoverConnection link;
-    private final RandomGenerator random;
-    private final LongSupplier requestIds;
     private final AppendCompleter completer;
-    private final Backoff backoff;
-    private final long ttlMs;
+    private final AppendSession session;
+    private final SessionKeepAlive keepAlive;
+    private final RetryPacer pacer;
+    private final HaltFailover halts;
+    private final CommandLimit commands = new CommandLimit();
 
     /** Appends that have no sequence number yet, in call order. */
     private final ArrayDeque<ClientAppend> waiting = new ArrayDeque<>();
 
     private final InflightWindow<ClientAppend> window = new InflightWindow<>(MAX_PACKET_BYTES, this::hasCapacity);
+    private final RejectedSession rejections = new RejectedSession(window);
 
     /** For each packet that is sent and not fully acknowledged, the sequence number after its last append. */
     private final ArrayDeque<Long> packetEnds = new ArrayDeque<>();
 
-    private long session;
-
-    /** Whether the cluster has confirmed the session. Stays true until the session is found to be gone. */
-    private boolean isOpen;
-
-    /** The index of the entry that opened the session; valid only while it is open. */
-    private long openedIndex;
-
-    /** The id of the latest request to open the session. */
-    private long openRequest;
-
-    /** Set while sending is paused after a rejection or a failed send. */
-    private EventLoop.@Nullable Timer backoffTimer;
-
-    /** Runs while a response is due. When it fires, unacknowledged appends are retried. */
-    private EventLoop.@Nullable Timer responseTimer;
-
-    private long responseTimeoutNanos = INITIAL_RESPONSE_TIMEOUT_NANOS;
-
-    /** Set after a failure: only one packet may be in flight until it is acknowledged. */
-    private boolean isProbing;
-
-    /** The time of the last progress: an acknowledgement, a new connection, or the end of an idle period. */
-    private long progressNanos;
-
-    /** An estimate of the result size (a decaying maximum), which limits the number of commands in flight. */
-    private long resultBytes;
+    /** Set while a rejected session waits for late responses. */
+    private EventLoop.@Nullable Timer settleTimer;
 
     /** Why the last member used does not apply commands; empty if no halt is known. */
     private volatile String haltReason = "";
-
-    private final SessionKeepAlive keepAlive;
 
     /**
      * @param requestIds supplies request ids that are unique on the connection
@@ -113,11 +79,10 @@ public final class ClientAppender {
             long ttlMs) {
         this.loop = loop;
         this.link = link;
-        this.random = random;
-        this.requestIds = requestIds;
         this.completer = completer;
-        this.backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(100), random);
-        this.ttlMs = ttlMs;
+        this.session = new AppendSession(loop, link, random, requestIds, ttlMs);
+        this.pacer = new RetryPacer(loop, link, random, this::rewind, this::proceed);
+        this.halts = new HaltFailover(loop, link);
         this.keepAlive = new SessionKeepAlive(loop, ttlMs, new SessionKeepAlive.Session() {
             @Override
             public void renew(boolean isRetry) {
@@ -126,10 +91,11 @@ public final class ClientAppender {
 
             @Override
             public void lost() {
-                forgetIdleSession();
+                if (window.isEmpty()) {
+                    replaceSession();
+                }
             }
         });
-        newSession();
     }
 
     private boolean isIdle() {
@@ -144,7 +110,8 @@ public final class ClientAppender {
     /** Queues an append behind all earlier ones. {@link #proceed} sends it. */
     public void add(ClientAppend append) {
         if (isIdle()) {
-            progressNanos = loop.nanoTime();
+            pacer.becameBusy();
+            commands.becameBusy(loop.nanoTime());
         }
         waiting.add(append);
     }
@@ -159,68 +126,71 @@ public final class ClientAppender {
         if (keepAlive.isDue()) {
             renewSession(false);
         }
-        progressNanos = loop.nanoTime();
-        isProbing = !window.isEmpty();
-        retryAll();
+        pacer.connected(!window.isEmpty());
     }
 
     public void onDisconnected() {
-        stopTimers();
+        pacer.stop();
+        halts.onDisconnected();
+        session.stopWaiting();
     }
 
     /** Sends as much as the current limits allow. */
     public void proceed() {
-        if (isIdle() || backoffTimer != null || !link.isUp()) {
+        if (isIdle() || pacer.isBackingOff() || !link.isUp()) {
             return;
         }
-        if (!isOpen) {
-            if (responseTimer == null) {
-                openSession();
+        if (!session.isOpen()) {
+            if (!pacer.isResponseDue()) {
+                session.sendOpen();
+                pacer.expectResponse();
             }
             return;
         }
-        while (backoffTimer == null && packetEnds.size() < (isProbing ? 1 : MAX_PACKETS_IN_FLIGHT)) {
-            Packet.Append packet = window.nextPacket(session, openedIndex, waiting);
+        while (packetEnds.size() < (pacer.isProbing() ? 1 : MAX_PACKETS_IN_FLIGHT)) {
+            Packet.Append packet = window.nextPacket(session.id(), session.openedIndex(), waiting);
             if (packet == null) {
                 return;
             }
-            if (!link.send(packet)) {
-                backOffFor(QUEUE_FULL_RETRY_NANOS);
+            if (!link.send(session.isLevelTwo() ? packet : withoutTarget(packet))) {
+                pacer.backOff(QUEUE_FULL_RETRY_NANOS, this::proceed);
                 return;
             }
+            rejections.sent(packet);
             packetEnds.add(window.sent(packet));
-            if (responseTimer == null) {
-                startResponseTimer();
-            }
+            pacer.expectResponse();
         }
     }
 
+    private static Packet.Append withoutTarget(Packet.Append packet) {
+        return new Packet.Append(
+                packet.session(), packet.opened(), packet.firstSequence(), false, packet.machine(), packet.payloads());
+    }
+
     public void received(Packet.SessionOpened opened) {
-        if (opened.session() == session && !isOpen) {
-            isOpen = true;
-            openedIndex = opened.index();
+        if (session.opens(opened)) {
             keepAlive.start();
-            madeProgress();
+            pacer.madeProgress(false);
             proceed();
         }
     }
 
     /** Handles the rejection of the request to open the session, and ignores other rejections. */
     public void received(Packet.Refused refused) {
-        if (refused.requestId() != openRequest || isOpen) {
+        if (!session.isRejectedBy(refused)) {
             return;
         }
         Refusal refusal = refused.refusal();
         if (refusal.code() == Refusal.Code.INVALID) {
-            stopTimers();
-            failWaiting(append -> new NotDoneException("Could not open a client session: " + refusal.detail()));
+            pacer.stop();
+            failWaiting("Could not open a client session: " + refusal.detail());
         } else {
-            retryLater(refusal);
+            pacer.retryLater(refusal);
         }
     }
 
     public void received(Packet.Appended run) {
-        if (run.session() != session) {
+        if (run.session() != session.id()) {
             return;
         }
         keepAlive.recordActivity();
@@ -236,66 +206,77 @@ public final class ClientAppender {
             }
         }
         if (hasProgress) {
-            onAcknowledged();
+            onAcknowledged(window.first());
         }
     }
 
     public void received(Packet.CommandResults results) {
-        if (results.session() != session) {
+        if (results.session() != session.id()) {
             return;
         }
         keepAlive.recordActivity();
+        long nowNanos = loop.nanoTime();
         boolean hasProgress = false;
         long sequence = results.firstSequence();
         for (byte[] outcome : results.outcomes()) {
-            hasProgress |= completeCommand(sequence, outcome);
+            ClientAppend append = window.get(sequence);
+            if (append != null) {
+                commands.received(outcome.length, nowNanos);
+                complete(sequence, append, outcome);
+                hasProgress = true;
+            }
             sequence++;
         }
         if (hasProgress) {
-            haltReason = "";
-            onAcknowledged();
+            onAcknowledged(Math.max(sequence, window.first()));
         }
     }
 
-    private boolean completeCommand(long sequence, byte[] outcome) {
-        if (!(window.get(sequence) instanceof ClientCommand command)) {
-            return false;
+    /** Completes an append with its outcome, unless another member may have a better one. */
+    private void complete(long sequence, ClientAppend append, byte[] outcome) {
+        MachineHaltedException halt = CommandOutcome.haltIn(outcome);
+        if (halt != null && !halts.isHaltedEverywhere(append.machine(), halt)) {
+            haltReason = " " + halt.getMessage();
+            return;
+        }
+        if (!haltReason.isEmpty()) {
+            haltReason = "";
         }
         window.remove(sequence);
-        resultBytes = Math.max(outcome.length, resultBytes - resultBytes / 64);
-        if (outcome.length == 0) {
-            completer.fail(command, new OutcomeUnknownException(RESULT_LOST));
-        } else {
+        RaftException failure = halt != null ? halt : CommandOutcome.notDoneIn(outcome);
+        if (failure != null) {
+            completer.fail(append, failure);
+        } else if (outcome.length > 0 && append instanceof ClientCommand command) {
+            halts.applied(command.machine());
             completer.succeed(command, outcome);
+        } else {
+            completer.fail(append, new OutcomeUnknownException(append.machine() == 0 ? OUTCOME_LOST : RESULT_LOST));
         }
-        return true;
     }
 
-    private void onAcknowledged() {
-        while (!packetEnds.isEmpty() && packetEnds.getFirst() <= window.first()) {
+    /** @param committedEnd the sequence number before which all appends are known to be in the log */
+    private void onAcknowledged(long committedEnd) {
+        while (!packetEnds.isEmpty() && packetEnds.getFirst() <= committedEnd) {
             packetEnds.removeFirst();
         }
-        madeProgress();
+        pacer.madeProgress(!window.isEmpty());
+        rejections.acknowledged();
+        settleIfOver();
         proceed();
     }
 
     public void received(Packet.AppendRefused refused) {
-        // The sequence number is ignored: a packet may have been partly accepted, and 0 means all outstanding appends.
-        if (refused.session() != session) {
+        if (refused.session() != session.id()) {
             return;
         }
+        rejections.received(refused);
         Refusal refusal = refused.refusal();
-        if (window.isEmpty()) {
-            if (refusal.code() == Refusal.Code.NO_SESSION) {
-                forgetIdleSession();
+        if (!settleIfOver() && !window.isEmpty()) {
+            if (refusal.code() == Refusal.Code.HALTED) {
+                failOverAfterHalt(refusal.detail());
+            } else if (refusal.code() != Refusal.Code.INVALID) {
+                pacer.retryLater(refusal);
             }
-            return;
-        }
-        switch (refusal.code()) {
-            case NO_SESSION -> abandonSession("The cluster no longer has this client's session: " + refusal.detail());
-            case INVALID -> abandonSession("The cluster rejected the append: " + refusal.detail());
-            case HALTED -> failOverAfterHalt(refusal.detail());
-            default -> retryLater(refusal);
         }
     }
 
@@ -304,101 +285,69 @@ public final class ClientAppender {
         return haltReason;
     }
 
-    /** Fails over because this member's state machines have halted. Backs off first, since all may have halted. */
+    /**
+     * Fails over from a member at protocol level 1, which halts all its state machines together. Backs off first, since
+     * all members may have halted.
+     */
     private void failOverAfterHalt(String why) {
         haltReason = " " + why;
-        if (backoffTimer == null) {
-            stopResponseTimer();
-            backoffTimer = loop.schedule(HALTED_BACKOFF_NANOS, () -> {
-                backoffTimer = null;
-                if (window.isEmpty()) {
-                    proceed(); // sends appends that were queued during the back-off
-                } else {
-                    link.failOver(why);
-                }
-            });
-        }
+        pacer.suspend(HALTED_BACKOFF_NANOS, () -> {
+            if (window.isEmpty()) {
+                proceed(); // sends appends that were queued during the back-off
+            } else {
+                link.failOver(why);
+            }
+        });
     }
 
+    /** Fails all pending appends. Afterwards, only {@link #endSession} and the calls that it names are allowed. */
     public void close(String why) {
-        stopTimers();
+        pacer.stop();
+        halts.onDisconnected();
         keepAlive.stop();
-        failSent(append -> new OutcomeUnknownException(
-                why + " The request was sent and may still be committed, so a retry may duplicate it."));
-        failWaiting(append -> new NotDoneException(why + " The request was not sent."));
+        stopSettleTimer();
+        boolean isInDoubt = true;
+        for (ClientAppend append : window.reset()) {
+            isInDoubt &= append.mayBeInLog();
+            completer.fail(
+                    append,
+                    isInDoubt
+                            ? new OutcomeUnknownException(why
+                                    + " The request was sent and may still be committed, so a retry may duplicate it.")
+                            : new NotDoneException(why + " The request was not accepted."));
+        }
+        failWaiting(why + " The request was not sent.");
     }
 
-    private void openSession() {
-        openRequest = requestIds.getAsLong();
-        link.send(new Packet.OpenSession(openRequest, session, null, ttlMs, false));
-        startResponseTimer();
+    /**
+     * Asks the cluster to end the session of a closed appender. Runs the task after a short timeout at the latest, or
+     * when {@link #receivedAfterClose} or {@link #onDisconnected} ends the wait.
+     */
+    public void endSession(Runnable then) {
+        session.end(then);
+    }
+
+    public void receivedAfterClose(Packet packet) {
+        if (packet instanceof Packet.AppendRefused refused
+                && refused.session() == session.id()
+                && refused.firstSequence() == 0) {
+            session.stopWaiting();
+        }
     }
 
     /** Sends a renewal even if appends are in flight, because their acknowledgements may refer to old entries. */
     private void renewSession(boolean isRetry) {
-        if (isRetry && window.isEmpty() && link.isUp() && isStalled()) {
+        if (isRetry && window.isEmpty() && link.isUp() && pacer.isStalled()) {
             link.failOver("The member did not renew this client's session.");
         }
         link.ensureConnected();
-        link.send(new Packet.Append(session, openedIndex, 0, false, 0, List.of()));
-    }
-
-    /** Replaces an idle session. No append is in doubt, so no caller is notified; later appends use the new one. */
-    private void forgetIdleSession() {
-        if (isOpen && window.isEmpty()) {
-            window.reset();
-            newSession();
-            proceed();
-        }
+        session.sendRenewal();
     }
 
     /** Returns whether the next queued append may get a sequence number. */
     private boolean hasCapacity() {
         ClientAppend next = waiting.peek();
-        boolean doResultsFit = next == null
-                || next.machine() == 0
-                || window.isEmpty()
-                || window.size() * (resultBytes + RESULT_OVERHEAD_BYTES) < MAX_RESULT_BYTES_IN_FLIGHT;
-        return window.size() < MAX_IN_FLIGHT && doResultsFit;
-    }
-
-    private void madeProgress() {
-        progressNanos = loop.nanoTime();
-        responseTimeoutNanos = INITIAL_RESPONSE_TIMEOUT_NANOS;
-        isProbing = false;
-        backoff.reset();
-        stopResponseTimer();
-        if (!window.isEmpty()) {
-            startResponseTimer();
-        }
-    }
-
-    /**
-     * Retries from the first unacknowledged append after a back-off, or fails over if this member is closed or makes no
-     * progress.
-     */
-    private void retryLater(Refusal refusal) {
-        if (backoffTimer != null) {
-            return;
-        }
-        if (refusal.code() == Refusal.Code.CLOSED || isStalled()) {
-            link.failOver(refusal.detail());
-            return;
-        }
-        stopResponseTimer();
-        isProbing = true;
-        rewind();
-        backOffFor(backoff.nextDelayNanos());
-    }
-
-    private boolean isStalled() {
-        return loop.nanoTime() - progressNanos >= FAILOVER_AFTER_NANOS;
-    }
-
-    private void retryAll() {
-        stopTimers();
-        rewind();
-        proceed();
+        return window.size() < MAX_IN_FLIGHT && (next == null || next.machine() == 0 || commands.admits(window.size()));
     }
 
     private void rewind() {
@@ -406,83 +355,55 @@ public final class ClientAppender {
         packetEnds.clear();
     }
 
-    private void backOffFor(long nanos) {
-        backoffTimer = loop.schedule(nanos, () -> {
-            backoffTimer = null;
-            proceed();
-        });
-    }
-
-    private void startResponseTimer() {
-        responseTimer = loop.schedule(responseTimeoutNanos, () -> {
-            responseTimer = null;
-            onResponseTimeout();
-        });
-    }
-
-    /** Handles a response timeout on a live connection: the request was lost beyond the member, or is slow. */
-    private void onResponseTimeout() {
-        if (link.queuedBytes() > 0) {
-            startResponseTimer();
-        } else if (isStalled()) {
-            link.failOver("The member did not respond to an append within "
-                    + TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - progressNanos) + " ms.");
-        } else {
-            responseTimeoutNanos = Math.min(MAX_RESPONSE_TIMEOUT_NANOS, 2 * responseTimeoutNanos);
-            isProbing = true;
-            retryAll();
+    /** Replaces a rejected session, at once if no append is in doubt. Returns false if the session continues. */
+    private boolean settleIfOver() {
+        if (!rejections.isOver()) {
+            stopSettleTimer();
+            return false;
         }
-    }
-
-    private void stopResponseTimer() {
-        if (responseTimer != null) {
-            responseTimer.cancel();
-            responseTimer = null;
+        if (!rejections.isInDoubt()) {
+            replaceSession();
+        } else if (settleTimer == null) {
+            settleTimer = loop.schedule(LATE_RESPONSE_TIMEOUT_NANOS, () -> {
+                replaceSession();
+                completer.flush();
+            });
         }
+        return true;
     }
 
-    private void stopTimers() {
-        stopResponseTimer();
-        if (backoffTimer != null) {
-            backoffTimer.cancel();
-            backoffTimer = null;
+    /** Continues in a new session with the appends that are neither invalid nor in doubt. */
+    private void replaceSession() {
+        pacer.stop();
+        keepAlive.stop();
+        stopSettleTimer();
+        packetEnds.clear();
+        if (!rejections.isLost()) {
+            session.sendClose();
         }
-    }
-
-    /** Abandons the session. Appends sent in it cannot be retried and fail; unsent ones continue in a new session. */
-    private void abandonSession(String why) {
-        stopTimers();
         FailoverConnection.Peer peer = link.peer();
-        int maxEntryBytes = peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes();
-        failSent(append -> append.payload().length > maxEntryBytes
-                ? ClientAppend.tooLarge(append.payload().length, maxEntryBytes)
-                : new OutcomeUnknownException(why
-                        + " The request was sent and may have been committed earlier, so a retry may duplicate it."));
-        newSession();
+        List<ClientAppend> again =
+                rejections.settle(completer, peer == null ? Integer.MAX_VALUE : peer.maxEntryBytes());
+        for (int i = again.size() - 1; i >= 0; i--) {
+            again.get(i).markUnsent();
+            waiting.addFirst(again.get(i));
+        }
+        session.replace();
         proceed();
     }
 
-    private void failSent(Function<ClientAppend, RaftException> why) {
-        packetEnds.clear();
-        for (ClientAppend append : window.reset()) {
-            completer.fail(append, why.apply(append));
+    private void stopSettleTimer() {
+        if (settleTimer != null) {
+            settleTimer.cancel();
+            settleTimer = null;
         }
     }
 
-    private void failWaiting(Function<ClientAppend, RaftException> why) {
+    private void failWaiting(String why) {
         for (ClientAppend append = waiting.poll(); append != null; append = waiting.poll()) {
             if (append.withdraw()) {
-                completer.fail(append, why.apply(append));
+                completer.fail(append, new NotDoneException(why));
             }
         }
-    }
-
-    private void newSession() {
-        do {
-            session = random.nextLong();
-        } while (session == 0);
-        isOpen = false;
-        openRequest = 0;
-        keepAlive.stop();
     }
 }

@@ -1,20 +1,26 @@
 package dev.pando.client.append;
 
+import dev.pando.MachineType;
 import dev.pando.RaftException;
+import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
 
 /** A state machine command that a client is submitting, with the future of its encoded result or rejection. */
 public final class ClientCommand extends ClientAppend {
     private final int machine;
+    private final Packet.MachineRef target;
     private final CompletableFuture<byte[]> outcome = new CompletableFuture<>();
 
-    /**
-     * @param machine the id of the target state machine
-     * @param isPrivate whether the future is only waited for, and never exposed to the caller
-     */
-    public ClientCommand(int machine, byte[] payload, boolean isPrivate) {
+    /** @param isPrivate whether the future is only waited for, and never exposed to the caller */
+    public ClientCommand(MachineType<?, ?> type, byte[] payload, boolean isPrivate) {
         super(payload, isPrivate);
-        this.machine = machine;
+        this.machine = type.id();
+        this.target = new Packet.MachineRef(type.name(), type.kind());
+    }
+
+    @Override
+    public Packet.MachineRef target() {
+        return target;
     }
 
     @Override

@@ -39,9 +39,10 @@ import org.jspecify.annotations.Nullable;
 final class AppendAdmission {
     private static final long MAX_WAITING_BYTES = 16 << 20;
     private static final Refusal NOT_READY = busy("The leader is changing or has just changed; retry.");
-    private static final Refusal OVERLOADED = busy("The leader has too many entries in flight; retry.");
+    static final Refusal OVERLOADED = busy("The leader has too many entries in flight; retry.");
 
     private final NodeContext node;
+    private final SessionCloser closer;
     private final SessionTable appliedSessions;
     private final MachineRegistry registry;
 
@@ -58,6 +59,7 @@ final class AppendAdmission {
 
     AppendAdmission(NodeContext node, SessionTable appliedSessions, MachineRegistry registry) {
         this.node = node;
+        this.closer = new SessionCloser(node);
         this.appliedSessions = appliedSessions;
         this.registry = registry;
     }
@@ -121,7 +123,7 @@ final class AppendAdmission {
     private void rejectUnknownSession(Append append, Consumer<AppendRefused> reject) {
         node.request(Event.Read::new, outcome -> {
             if (outcome instanceof Outcome.ReadIndex) {
-                String detail = "The session is not open: it expired or was evicted (limit: 4,096 client sessions).";
+                String detail = "The session is not open: it was closed, expired or was evicted (limit: 4,096).";
                 reject.accept(rejection(append, new Refusal(Refusal.Code.NO_SESSION, null, detail), 0));
             } else {
                 reject.accept(
@@ -197,12 +199,39 @@ final class AppendAdmission {
             reject.accept(invalid("Member " + owner.brief() + " does not belong to the cluster."));
             return;
         }
+        Refusal noSpace = owner == null ? closer.makeSpace(table) : null;
+        if (noSpace != null) {
+            reject.accept(noSpace);
+            return;
+        }
         Proposal proposal = SessionTable.opening(session, owner, ttlMs);
         long index = node.propose(proposal);
         if (index == 0) {
             reject.accept(OVERLOADED);
         } else {
             table.open(session, proposal.payloads().get(0), index, node.core().lastTimeMs());
+        }
+    }
+
+    /** Proposes the entry that ends a client's session. The request is given as a renewal of that session. */
+    void proposeClose(Append request, Consumer<AppendRefused> reject) {
+        SessionTable table = latestSessions;
+        if (!node.isLeader()) {
+            reject.accept(rejection(request, node.rejections().notLeader(), 0));
+        } else if (table == null || isTransferring()) {
+            if (!waitUntilReady(64, () -> proposeClose(request, reject))) {
+                reject.accept(rejection(request, NOT_READY, 0));
+            }
+        } else {
+            Session open = sessionOf(request, refresh(table));
+            if (open == null || open.owner() != null) {
+                rejectUnknownSession(request, reject);
+                return;
+            }
+            Refusal refusal = closer.close(table, open);
+            if (refusal != null) {
+                reject.accept(rejection(request, refusal, 0));
+            }
         }
     }
 

@@ -44,6 +44,9 @@ public final class AppendRouter {
     /** Handles an append from a client that is connected here. Duplicates of applied entries are acknowledged again. */
     public void fromClient(Connection client, Packet.Append append) {
         clients.attach(append.session(), client);
+        if (clients.rejectIfBacklogged(client, append)) {
+            return;
+        }
         CommandResultSource machines = append.machine() == 0 ? null : results;
         if (machines != null) {
             machines.watch(append.session());
@@ -125,6 +128,14 @@ public final class AppendRouter {
 
     public void openForMember(Connection connection, MemberId sender, Packet.OpenSession open) {
         opener.fromMember(connection, sender, open);
+    }
+
+    /** Handles a request to close a client's session, from the client or from the member that forwards it. */
+    public void closeSession(Connection sender, Packet.CloseSession close) {
+        if (!close.forwarded()) {
+            clients.attach(close.session(), sender);
+        }
+        opener.close(sender, close);
     }
 
     public void applied(List<LogEntry> entries) {

@@ -6,6 +6,7 @@ import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.session.Session;
+import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -16,7 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Acknowledges applied entries to the clients that are connected to this member. Runs on the node's loop. */
 final class ClientAcknowledger {
+    private static final Packet.Refusal CLOSED = new Packet.Refusal(
+            Packet.Refusal.Code.NO_SESSION, null, "The session was closed or evicted (limit: 4,096).");
+
+    private static final Packet.Refusal BACKLOG =
+            AppendAdmission.busy("The client has not yet received the results of earlier commands; retry.");
+
     private final NodeContext node;
+    private final ResultOutbox outbox;
     private final SessionOpener opener;
     private final @Nullable CommandResultSource results;
 
@@ -25,6 +33,7 @@ final class ClientAcknowledger {
 
     ClientAcknowledger(NodeContext node, SessionOpener opener, @Nullable CommandResultSource results) {
         this.node = node;
+        this.outbox = new ResultOutbox(node, Runtime.getRuntime().maxMemory() / 2);
         this.opener = opener;
         this.results = results;
     }
@@ -39,7 +48,17 @@ final class ClientAcknowledger {
         }
     }
 
+    /** Applies back-pressure: rejects the append if results are waiting for its client. Returns whether it did. */
+    boolean rejectIfBacklogged(Connection client, Packet.Append append) {
+        boolean isRejected = outbox.hasBacklog(client) && !AppendAdmission.isRenewal(append);
+        if (isRejected) {
+            node.respond(client, AppendAdmission.rejection(append, BACKLOG, 0));
+        }
+        return isRejected;
+    }
+
     void connectionClosed(Connection client) {
+        outbox.connectionClosed(client);
         List<Long> sessions = new ArrayList<>();
         attached.forEach((session, connection) -> {
             if (connection == client) {
@@ -60,7 +79,11 @@ final class ClientAcknowledger {
             if (entry.kind() == EntryKind.SESSION) {
                 opener.opened(entry.session(), entry.index());
             }
-            if (entry.kind() == EntryKind.NOOP) {
+            if (SessionTable.isClosing(entry)) {
+                acknowledge(session, run); // the session's last entries come first
+                run = null;
+                send(entry.session(), new Packet.AppendRefused(entry.session(), 0, CLOSED, 0));
+            } else if (entry.kind() == EntryKind.NOOP) {
                 acknowledge(entry.session(), new Session.Run(0, 0, entry.index(), entry.term()));
             }
             if (entry.sequence() == 0 || entry.machine() != 0 || !attached.containsKey(entry.session())) {
@@ -97,7 +120,9 @@ final class ClientAcknowledger {
     /** Sends the packet to the session's client, if that is connected here. */
     void send(long session, Packet packet) {
         Connection client = attached.get(session);
-        if (client != null) {
+        if (client != null && packet instanceof Packet.CommandResults outcomes) {
+            outbox.send(client, outcomes);
+        } else if (client != null) {
             node.respond(client, packet);
         }
     }

@@ -7,14 +7,15 @@ import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes requests to open a session to the leader, and responds to a client once this member has applied the entry that
- * opens its session. Runs on the node's loop.
+ * Routes requests to open or close a session to the leader, and responds to a client once this member has applied the
+ * entry that opens its session. Runs on the node's loop.
  */
 final class SessionOpener {
     private final NodeContext node;
@@ -68,6 +69,19 @@ final class SessionOpener {
             forwarded.put(requestId, session);
         } else {
             reject(session, node.rejections().noLeader());
+        }
+    }
+
+    /** Handles a request to close a session, from a client or from the member that forwards it. */
+    void close(Connection sender, Packet.CloseSession close) {
+        Packet.Append request = new Packet.Append(close.session(), close.opened(), 0, false, 0, List.of());
+        if (node.isLeader() || close.forwarded()) {
+            admission.proposeClose(request, rejection -> node.respond(sender, rejection));
+        } else if (!SessionCloser.isSupported(node)) {
+            node.respond(sender, AppendAdmission.rejection(request, SessionCloser.UNSUPPORTED, 0));
+        } else if (!node.sendToLeader(new Packet.CloseSession(close.session(), close.opened(), true))) {
+            node.respond(
+                    sender, AppendAdmission.rejection(request, node.rejections().noLeader(), 0));
         }
     }
 

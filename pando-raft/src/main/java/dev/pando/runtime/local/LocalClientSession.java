@@ -54,8 +54,13 @@ final class LocalClientSession implements ClientSession {
 
     @Override
     public CompletableFuture<Void> renew() {
-        return member.submit(new ProxiedAppend(session, opened, 0, 0, List.of()))
+        return member.submit(new ProxiedAppend(session, opened, 0, null, List.of()))
                 .thenApply(nothing -> null);
+    }
+
+    @Override
+    public CompletableFuture<Void> end() {
+        return member.submit(ProxiedAppend.closing(session, opened)).thenApply(nothing -> null);
     }
 
     @Override
@@ -65,7 +70,7 @@ final class LocalClientSession implements ClientSession {
             throw new IllegalArgumentException(
                     "An append in a session must have 1 to " + REMEMBERED + " payloads, not " + payloads.size() + ".");
         }
-        return member.submit(new ProxiedAppend(session, opened, firstNumber, 0, List.copyOf(payloads)))
+        return member.submit(new ProxiedAppend(session, opened, firstNumber, null, List.copyOf(payloads)))
                 .thenApply(
                         outcomes -> outcomes.stream().map(Appended.class::cast).toList());
     }
@@ -127,8 +132,7 @@ final class LocalClientSession implements ClientSession {
             Function<List<Object>, R> result =
                     outcomes -> CommandOutcome.decode((byte[]) outcomes.get(0), type().results())
                             .get();
-            return member.submit(
-                            new ProxiedAppend(session, opened, next.getAndIncrement(), type().id(), List.of(encoded)))
+            return member.submit(new ProxiedAppend(session, opened, next.getAndIncrement(), type(), List.of(encoded)))
                     .thenApply(result);
         }
 

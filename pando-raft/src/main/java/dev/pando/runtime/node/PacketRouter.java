@@ -105,6 +105,8 @@ final class PacketRouter {
             components.appends.fromMember(connection, sender, append);
         } else if (packet instanceof Packet.OpenSession open) {
             components.appends.openForMember(connection, sender, open);
+        } else if (packet instanceof Packet.CloseSession close) {
+            components.appends.closeSession(connection, close);
         } else if (!(packet instanceof Packet.Refused)) { // a rejection here is for an abandoned snapshot fetch
             request(connection, packet);
         }
@@ -115,6 +117,8 @@ final class PacketRouter {
             components.appends.fromClient(connection, append);
         } else if (packet instanceof Packet.OpenSession open) {
             components.appends.openForClient(connection, open);
+        } else if (packet instanceof Packet.CloseSession close) {
+            components.appends.closeSession(connection, close);
         } else if (packet instanceof Packet.Tail tail) {
             tails.begin(connection, tail);
         } else if (packet instanceof Packet.TailCredit credit) {

@@ -1,8 +1,10 @@
 package dev.pando.runtime.node;
 
 import dev.pando.Appended;
+import dev.pando.MachineType;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
+import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.InflightWindow;
 import dev.pando.runtime.session.Session;
@@ -25,7 +27,11 @@ public final class ProxiedAppend {
     private final long opened;
     private final long first;
     private final int machine;
+    private final Packet.@Nullable MachineRef target;
     private final List<byte[]> payloads;
+
+    /** Whether this is a request to close the session. It has no payloads. */
+    private boolean isClose;
 
     /** The outcome of each payload, once known: an {@link Appended}, or the encoded result of a command. */
     private final @Nullable Object[] outcomes;
@@ -44,17 +50,30 @@ public final class ProxiedAppend {
     /**
      * @param opened the index of the entry that opened the session
      * @param first the sequence number of the first payload
-     * @param machine the id of the state machine that the payloads are commands for; 0 for none
+     * @param type the state machine that the payloads are commands for; null for none
      * @param payloads empty to renew the session
      */
-    public ProxiedAppend(long session, long opened, long first, int machine, List<byte[]> payloads) {
+    public ProxiedAppend(
+            long session, long opened, long first, @Nullable MachineType<?, ?> type, List<byte[]> payloads) {
         this.session = session;
         this.opened = opened;
         this.first = first;
-        this.machine = machine;
+        this.machine = type == null ? 0 : type.id();
+        this.target = type == null ? null : new Packet.MachineRef(type.name(), type.kind());
         this.payloads = payloads;
         this.outcomes = new @Nullable Object[payloads.size()];
         this.missing = payloads.isEmpty() ? 1 : payloads.size();
+    }
+
+    /** Creates a request that closes the session. */
+    public static ProxiedAppend closing(long session, long opened) {
+        ProxiedAppend request = new ProxiedAppend(session, opened, 0, null, List.of());
+        request.isClose = true;
+        return request;
+    }
+
+    boolean isClose() {
+        return isClose;
     }
 
     long session() {
@@ -95,6 +114,9 @@ public final class ProxiedAppend {
     /** Returns the packets to send. They include payloads with a known outcome, which may be in doubt again. */
     List<Packet> packets(int maxBytes) {
         isSent = true;
+        if (isClose) {
+            return List.of(new Packet.CloseSession(session, opened, false));
+        }
         List<Packet> packets = new ArrayList<>();
         int from = 0;
         do {
@@ -105,7 +127,8 @@ public final class ProxiedAppend {
                 bytes += payloads.get(to).length;
                 to++;
             }
-            packets.add(new Packet.Append(session, opened, first + from, false, machine, payloads.subList(from, to)));
+            packets.add(new Packet.Append(
+                    session, opened, first + from, false, machine, payloads.subList(from, to), target));
             from = to;
         } while (from < payloads.size());
         return packets;
@@ -113,7 +136,7 @@ public final class ProxiedAppend {
 
     void appended(Packet.Appended run) {
         if (isRenewal()) {
-            missing = run.count() == 0 ? 0 : missing;
+            missing = run.count() == 0 && !isClose ? 0 : missing;
             return;
         }
         for (int i = 0; i < run.count(); i++) {
@@ -185,16 +208,34 @@ public final class ProxiedAppend {
         return true;
     }
 
+    /** Completes the future from the payloads' outcomes. */
     void succeed() {
-        boolean isLost =
-                Arrays.stream(outcomes).anyMatch(outcome -> outcome instanceof byte[] encoded && encoded.length == 0);
-        if (isLost) {
-            fail(new OutcomeUnknownException(
-                    "The command was applied exactly once, so do not retry it. Its result is no longer"
-                            + " cached or is too" + " large to return."));
+        List<Object> all = Arrays.stream(outcomes).map(Objects::requireNonNull).toList();
+        List<RaftException> failures =
+                all.stream().map(this::failureIn).filter(Objects::nonNull).toList();
+        if (failures.isEmpty()) {
+            result.complete(all);
+        } else if (failures.size() == all.size()) {
+            fail(failures.get(0));
         } else {
-            result.complete(Arrays.stream(outcomes).map(Objects::requireNonNull).toList());
+            fail(new OutcomeUnknownException("Only " + (all.size() - failures.size()) + " of the " + all.size()
+                    + " payloads are known to be appended. Send each again under its sequence number to learn its"
+                    + " outcome. " + failures.get(0).getMessage()));
         }
+    }
+
+    /** Returns the failure that one payload's outcome reports, or null if the payload has a result. */
+    private @Nullable RaftException failureIn(Object outcome) {
+        if (!(outcome instanceof byte[] encoded)) {
+            return null;
+        }
+        RaftException halt = CommandOutcome.haltIn(encoded);
+        RaftException failure = halt != null ? halt : CommandOutcome.notDoneIn(encoded);
+        if (failure == null && (encoded.length == 0 || machine == 0)) {
+            return new OutcomeUnknownException("The command was applied exactly once, so do not retry it. Its result"
+                    + " is no longer cached or is too large to return.");
+        }
+        return failure;
     }
 
     void fail(RaftException why) {

@@ -59,6 +59,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
     private static boolean isForClients(Packet packet) {
         return (packet instanceof Packet.Append append && !append.forwarded())
                 || (packet instanceof Packet.OpenSession open && !open.forwarded() && open.owner() == null)
+                || (packet instanceof Packet.CloseSession close && !close.forwarded())
                 || packet instanceof Packet.Tail
                 || packet instanceof Packet.TailCredit
                 || packet instanceof Packet.TailCancel
@@ -83,6 +84,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
         return packet instanceof Packet.Raft
                 || packet instanceof Packet.Append
                 || packet instanceof Packet.OpenSession
+                || (packet instanceof Packet.CloseSession close && close.forwarded())
                 || packet instanceof Packet.Join
                 || packet instanceof Packet.SnapshotQuery
                 || packet instanceof Packet.SnapshotOffer

@@ -5,6 +5,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.session.ClientConnection;
 import dev.pando.runtime.session.Session;
@@ -60,7 +61,7 @@ public final class SessionProxy implements Connection {
      * @param result completes with the index of the entry that opens the session
      * @param deadlineNanos the time at which the request times out
      */
-    private record Opening(long ttlMs, CompletableFuture<Long> result, long deadlineNanos) {}
+    private record Opening(long requestId, long ttlMs, CompletableFuture<Long> result, long deadlineNanos) {}
 
     /** @param callbacks the event loop on which futures complete */
     public SessionProxy(RaftNode node, EventLoop callbacks, LongSupplier random, long timeoutMs) {
@@ -82,7 +83,7 @@ public final class SessionProxy implements Connection {
     public CompletableFuture<Long> open(long session, long ttlMs) {
         CompletableFuture<Long> result = new CompletableFuture<>();
         loop.execute(() -> {
-            openings.put(session, new Opening(ttlMs, result, loop.nanoTime() + timeoutNanos));
+            openings.put(session, new Opening(node.nextRequestId(), ttlMs, result, loop.nanoTime() + timeoutNanos));
             sendOpening(session);
         });
         return result;
@@ -100,7 +101,7 @@ public final class SessionProxy implements Connection {
                             new NoLeaderException("No leader opened the session before the timeout. Try again.")));
             return;
         }
-        sendToNode(new Packet.OpenSession(node.nextRequestId(), session, null, opening.ttlMs(), false));
+        sendToNode(new Packet.OpenSession(opening.requestId(), session, null, opening.ttlMs(), false));
         loop.schedule(RESEND_TIMEOUT_NANOS / 4, () -> sendOpening(session));
     }
 
@@ -140,6 +141,10 @@ public final class SessionProxy implements Connection {
     private void send(ProxiedAppend append) {
         if (node.isStopped()) {
             fail(append, closedFailure(append));
+            return;
+        }
+        if (append.isClose() && node.configuration().level() < ProtocolLevel.MACHINE_CATALOG) {
+            finish(append, append::succeed); // the session is left to expire
             return;
         }
         Session session = node.components().sessions.get(connection.idOf(append.session()));
@@ -207,7 +212,21 @@ public final class SessionProxy implements Connection {
             finishCompleted(results.session());
         } else if (packet instanceof Packet.AppendRefused rejected) {
             inFlightOf(rejected.session()).forEach(append -> rejected(append, rejected));
-        } // a rejected request to open a session is retried by its timer
+        } else if (packet instanceof Packet.Refused refused && refused.refusal().code() == Refusal.Code.INVALID) {
+            failOpening(refused);
+        } // after any other rejection, a request to open a session is retried by its timer
+    }
+
+    private void failOpening(Packet.Refused refused) {
+        openings.values().removeIf(opening -> {
+            boolean isRejected = opening.requestId() == refused.requestId();
+            if (isRejected) {
+                callbacks.execute(() -> opening.result()
+                        .completeExceptionally(new NotDoneException("Could not open a client session: "
+                                + refused.refusal().detail())));
+            }
+            return isRejected;
+        });
     }
 
     private List<ProxiedAppend> inFlightOf(long session) {
@@ -228,12 +247,17 @@ public final class SessionProxy implements Connection {
         Refusal reason = rejected.refusal();
         boolean concernsAppend = rejected.firstSequence() == 0 || append.contains(rejected.firstSequence());
         switch (reason.code()) {
-            case NO_SESSION ->
-                fail(
-                        append,
-                        new OutcomeUnknownException(reason.detail()
-                                + " Requests already sent in this session may have taken effect. Open a"
-                                + " new session."));
+            case NO_SESSION -> {
+                if (append.isClose()) {
+                    finish(append, append::succeed);
+                } else {
+                    fail(
+                            append,
+                            new OutcomeUnknownException(reason.detail()
+                                    + " Requests already sent in this session may have taken effect. Open a"
+                                    + " new session."));
+                }
+            }
             case INVALID -> {
                 if (concernsAppend) {
                     fail(append, new NotDoneException(reason.detail()));

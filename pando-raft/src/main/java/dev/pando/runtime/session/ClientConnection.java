@@ -72,6 +72,8 @@ public final class ClientConnection implements Connection {
         } else if (packet instanceof Packet.OpenSession open) {
             return new Packet.OpenSession(
                     open.requestId(), use(open.session()), open.owner(), open.ttlMs(), open.forwarded());
+        } else if (packet instanceof Packet.CloseSession close) {
+            return new Packet.CloseSession(use(close.session()), close.opened(), close.forwarded());
         }
         return packet;
     }

@@ -153,6 +153,12 @@ public final class Session {
         return owner != null ? Long.MAX_VALUE : lastTimeMs + ttlMs;
     }
 
+    /** Returns whether the session's latest entry is a renewal. */
+    boolean isRenewed() {
+        MutableRun last = recentRuns.peekLast();
+        return lastIndex > (last == null ? openedIndex : last.firstIndex + last.count - 1);
+    }
+
     /** Renews the session with an entry at this index. */
     public void renew(long index, long timeMs) {
         lastIndex = index;

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All sessions at one position in the log (§6.3). The table depends only on the entries up to that position, so every
- * member has the same one. It holds the {@link #MAX_CLIENT_SESSIONS} most recently used client sessions, and one
- * session per member of the configuration. A client session expires when it has had no entry for its time to live,
- * measured in replicated time: the leader's timestamps in the entries. An entry first renews its own session, and then
- * its timestamp expires the others. Not thread-safe.
+ * member has the same one. It holds up to {@link #MAX_CLIENT_SESSIONS} client sessions, and one session per member of
+ * the configuration. A client session expires when it has had no entry for its time to live, measured in replicated
+ * time: the leader's timestamps in the entries. An entry first renews its own session, and then its timestamp expires
+ * the others. Opening a session in a full table evicts the least recently used one; from protocol level 2 on, the
+ * leader prevents that by closing one first (see {@link EvictionPolicy}). Not thread-safe.
  *
  * <p>A leader appends a session's entry only if the table at the end of its log says that the entry's sequence number
  * is next. Every log is a prefix that some leader extended by this rule, so sequence numbers are consecutive in every
@@ -34,6 +35,9 @@ public final class SessionTable {
     static final long MIN_CLIENT_TTL_MS = 1_000;
 
     static final long MAX_CLIENT_TTL_MS = 24 * 60 * 60 * 1_000;
+
+    /** The payload of an entry that closes a session. */
+    private static final byte CLOSE = 1;
 
     // The iteration order of this map never affects a result.
     private final LongMap<Session> sessions = new LongMap<>();
@@ -61,6 +65,20 @@ public final class SessionTable {
     /** Builds the entry that keeps an idle client's session alive. */
     public static Proposal renewal(long session) {
         return new Proposal(EntryKind.NOOP, session, 0, 0, new byte[0]);
+    }
+
+    /** Builds the entry that ends a client's session. Needs protocol level 2. */
+    public static Proposal closing(long session) {
+        return new Proposal(EntryKind.NOOP, session, 0, 0, new byte[] {CLOSE});
+    }
+
+    /** Returns whether the entry was built by {@link #closing}. */
+    public static boolean isClosing(LogEntry entry) {
+        return entry.kind() == EntryKind.NOOP
+                && entry.session() != 0
+                && entry.sequence() == 0
+                && entry.payloadLength() == 1
+                && entry.payload()[0] == CLOSE;
     }
 
     public static SessionTable of(List<Session> sessions) {
@@ -107,6 +125,16 @@ public final class SessionTable {
         return sessions.get(id);
     }
 
+    /** Returns whether the limit on client sessions is reached. */
+    public boolean isFull() {
+        return clientSessions == MAX_CLIENT_SESSIONS;
+    }
+
+    /** Returns the client sessions, in no particular order. */
+    List<Session> clients() {
+        return sessions.values().stream().filter(s -> s.owner() == null).toList();
+    }
+
     int size() {
         return sessions.size();
     }
@@ -117,7 +145,9 @@ public final class SessionTable {
         long timeMs = entry.timeMs();
         switch (entry.kind()) {
             case NOOP -> {
-                if (entry.session() != 0) {
+                if (isClosing(entry)) {
+                    close(sessionOf(entry).id());
+                } else if (entry.session() != 0) {
                     sessionOf(entry).renew(entry.index(), timeMs);
                 }
             }
@@ -160,10 +190,18 @@ public final class SessionTable {
         if (owner != null) {
             // A restarted member has forgotten the appends that its earlier session had in flight.
             sessions.removeIf(s -> owner.equals(s.owner()));
-        } else if (clientSessions == MAX_CLIENT_SESSIONS) {
+        } else if (isFull()) {
             evictOldestClient();
         }
         put(new Session(id, owner, owner == null ? in.getLong() : 0, index, timeMs));
+    }
+
+    /** Removes an open session. */
+    public void close(long id) {
+        Session closed = sessions.remove(id);
+        if (closed != null && closed.owner() == null) {
+            clientSessions--;
+        }
     }
 
     /** Removes the client sessions that have expired by this replicated time. */
@@ -199,8 +237,7 @@ public final class SessionTable {
             }
         }
         if (oldest != null) {
-            sessions.remove(oldest.id());
-            clientSessions--;
+            close(oldest.id());
         }
     }
 }

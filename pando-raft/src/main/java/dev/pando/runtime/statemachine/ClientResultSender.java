@@ -20,6 +20,9 @@ final class ClientResultSender {
     /** The placeholder for a result that is too large to send or is no longer cached. */
     private static final byte[] UNAVAILABLE = {};
 
+    /** The limit on an encoded outcome, whose first byte is not part of the result. It always fits into a frame. */
+    private final long maxOutcomeBytes;
+
     private final HostedMachines machines;
     private final HaltController halts;
     private final AppliedIndexWaiters waiters;
@@ -43,7 +46,12 @@ final class ClientResultSender {
 
     /** @param send sends a packet to the client that owns the session */
     ClientResultSender(
-            HostedMachines machines, HaltController halts, AppliedIndexWaiters waiters, BiConsumer<Long, Packet> send) {
+            HostedMachines machines,
+            HaltController halts,
+            AppliedIndexWaiters waiters,
+            int maxEntryBytes,
+            BiConsumer<Long, Packet> send) {
+        this.maxOutcomeBytes = 1L + maxEntryBytes + Packet.QueryReply.MAX_BYTES;
         this.machines = machines;
         this.halts = halts;
         this.waiters = waiters;
@@ -104,7 +112,7 @@ final class ClientResultSender {
     }
 
     private void addToBatch(long session, Batch batch, long sequence, byte[] outcome) {
-        byte[] sendable = outcome.length > Packet.QueryReply.MAX_BYTES ? UNAVAILABLE : outcome;
+        byte[] sendable = outcome.length > maxOutcomeBytes ? UNAVAILABLE : outcome;
         if (!batch.isFollowedBy(sequence, sendable.length)) {
             flush(session, batch);
         }

@@ -72,8 +72,9 @@ public final class StateMachineRunner implements CommandResultSource {
         this.halts = new HaltController(node, monitor);
         this.indexWaiters = new AppliedIndexWaiters(machines);
         this.resultWaiters = new ResultWaiters(machines, halts, resources.loops().callbacks::executeHere);
-        this.clients = new ClientResultSender(machines, halts, indexWaiters, (session, packet) -> node.loop()
-                .execute(() -> toClient.accept(session, packet)));
+        this.clients = new ClientResultSender(
+                machines, halts, indexWaiters, resources.config().maxEntryBytes(), (session, packet) -> node.loop()
+                        .execute(() -> toClient.accept(session, packet)));
         this.reader = new MachineReader(resources, machines, halts, indexWaiters);
         this.snapshots = new SnapshotScheduler(node, resources, compactor, machines, halts);
         this.dispatcher = new EntryDispatcher(

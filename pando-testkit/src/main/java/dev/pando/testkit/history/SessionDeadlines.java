@@ -30,6 +30,8 @@ public final class SessionDeadlines {
         if (entry.kind() == EntryKind.SESSION && entry.payloadLength() == Long.BYTES) {
             long ttlMs = ByteBuffer.wrap(entry.payload()).getLong();
             leases.put(entry.session(), new Lease(ttlMs, entry.timeMs() + ttlMs));
+        } else if (entry.kind() == EntryKind.NOOP && entry.sequence() == 0 && entry.payloadLength() == 1) {
+            leases.remove(entry.session()); // closed
         } else if (leases.containsKey(entry.session())) {
             leases.computeIfPresent(
                     entry.session(), (session, lease) -> new Lease(lease.ttlMs, entry.timeMs() + lease.ttlMs));

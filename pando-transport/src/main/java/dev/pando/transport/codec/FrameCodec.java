@@ -35,6 +35,7 @@ public final class FrameCodec {
     private static final List<FrameType<?>> TYPES = Stream.of(
                     RaftFrames.TYPES,
                     AppendFrames.TYPES,
+                    SessionFrames.TYPES,
                     MembershipFrames.TYPES,
                     StatusFrames.TYPES,
                     TailFrames.TYPES,

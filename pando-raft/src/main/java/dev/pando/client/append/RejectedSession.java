@@ -1,0 +1,121 @@
+package dev.pando.client.append;
+
+import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.internal.InflightWindow;
+import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines what became of the appends in a session that cannot continue, because the cluster no longer has it or
+ * rejected one of its payloads as invalid. Runs on the client's event loop.
+ *
+ * <p>Each transmission of a payload gets at most one rejection. If all of them were rejected and the payload is not
+ * sent again, it never enters the log, whichever members lead. Neither do its successors, since a session's sequence
+ * numbers have no gaps. These appends can safely move to a new session. Only earlier ones are in doubt (§6.3).
+ */
+final class RejectedSession {
+    private static final long NONE = Long.MAX_VALUE;
+
+    private final InflightWindow<ClientAppend> window;
+
+    /** The sequence number of the first payload that was rejected as invalid. */
+    private long offender = NONE;
+
+    private String offence = "";
+
+    /** Why the cluster no longer has the session; null if it may still have it. */
+    private @Nullable String loss;
+
+    RejectedSession(InflightWindow<ClientAppend> window) {
+        this.window = window;
+    }
+
+    /** Counts a transmission of each of the packet's payloads. */
+    void sent(Packet.Append packet) {
+        long first = packet.firstSequence();
+        for (int i = 0; i < packet.payloads().size(); i++) {
+            ClientAppend append = window.get(first + i);
+            if (append != null) {
+                append.transmitted();
+            }
+        }
+    }
+
+    /** Records any rejection. One that is final stops the sending of the appends that it concerns. */
+    void received(Packet.AppendRefused refused) {
+        // The leader may have accepted the packet's payloads before the one that it expects.
+        long sequence = Math.max(refused.firstSequence(), refused.expected());
+        ClientAppend append = window.get(sequence);
+        if (append != null && refused.firstSequence() != 0) {
+            append.transmissionRejected();
+        }
+        Packet.Refusal refusal = refused.refusal();
+        if (refusal.code() == Packet.Refusal.Code.NO_SESSION) {
+            loss = refusal.detail();
+            window.sendOnlyBefore(0);
+        } else if (refusal.code() == Packet.Refusal.Code.INVALID && append != null && sequence < offender) {
+            offender = sequence;
+            offence = refusal.detail();
+            window.sendOnlyBefore(loss == null ? offender : 0);
+        }
+    }
+
+    /** Records acknowledgements. Another leader may have accepted the offender, and then the session continues. */
+    void acknowledged() {
+        if (offender != NONE && window.get(offender) == null) {
+            offender = NONE;
+            window.sendOnlyBefore(loss == null ? NONE : 0);
+        }
+    }
+
+    boolean isLost() {
+        return loss != null;
+    }
+
+    /** Returns whether nothing is left to send in the session, so that only late responses can tell more. */
+    boolean isOver() {
+        return loss != null || window.first() == offender;
+    }
+
+    /** Returns whether the oldest unacknowledged append may be in the log. */
+    boolean isInDoubt() {
+        ClientAppend first = window.get(window.first());
+        return first != null && first.mayBeInLog();
+    }
+
+    /** Empties the window and fails the appends that are invalid or in doubt. Returns the others, in order. */
+    List<ClientAppend> settle(AppendCompleter completer, int maxEntryBytes) {
+        ClientAppend invalid = window.get(offender);
+        List<ClientAppend> appends = window.reset();
+        // A leader at protocol level 1 may reject a whole packet for one oversized payload, without saying which.
+        boolean hasOversized = appends.stream().anyMatch(append -> append.payload().length > maxEntryBytes);
+        List<ClientAppend> innocent = new ArrayList<>();
+        boolean isInDoubt = true;
+        for (ClientAppend append : appends) {
+            isInDoubt &= append.mayBeInLog();
+            if (append.payload().length > maxEntryBytes) {
+                completer.fail(append, ClientAppend.tooLarge(append.payload().length, maxEntryBytes));
+            } else if (isInDoubt) {
+                completer.fail(append, unknown());
+            } else if (append == invalid && !hasOversized) {
+                completer.fail(append, new NotDoneException("The cluster rejected the request: " + offence));
+            } else {
+                innocent.add(append);
+            }
+        }
+        offender = NONE;
+        loss = null;
+        return innocent;
+    }
+
+    private OutcomeUnknownException unknown() {
+        String why = loss == null
+                ? "The cluster rejected a request in this client's session: " + offence
+                : "The cluster no longer has this client's session: " + loss;
+        return new OutcomeUnknownException(
+                why + " An attempt that got no response may have been committed, so a retry may duplicate it.");
+    }
+}
