@@ -90,10 +90,10 @@ final class MachinesOfClientTest {
         MachineType<String, Long> other = new MachineType<>("other", Codec.strings(), Codec.longs());
         try (Member member = options("a").start(":0");
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
-            assertThatExceptionOfType(OutcomeUnknownException.class)
+            assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.append(new byte[1]))
                     .withMessageContaining("Submit a command instead of appending");
-            assertThatExceptionOfType(OutcomeUnknownException.class)
+            assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.machine(other).submit("tree"))
                     .withMessageContaining("it has: words");
             assertThatExceptionOfType(NotDoneException.class)
@@ -108,7 +108,7 @@ final class MachinesOfClientTest {
     void aClusterWithoutMachinesTakesNoCommands() {
         try (Member member = Raft.options().dataDir(dir.resolve("a")).start(":0");
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
-            assertThatExceptionOfType(OutcomeUnknownException.class)
+            assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.machine(WordCount.TYPE).submit("tree"))
                     .withMessageContaining("no state machine with id");
             assertThatExceptionOfType(NotDoneException.class)

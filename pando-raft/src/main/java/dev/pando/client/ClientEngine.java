@@ -238,6 +238,8 @@ final class ClientEngine implements FailoverConnection.Owner {
             appender.received(appended);
         } else if (packet instanceof Packet.CommandResults results) {
             appender.received(results);
+        } else if (packet instanceof Packet.ResultChunk chunk) {
+            appender.received(chunk);
         } else if (packet instanceof Packet.AppendRefused refused) {
             appender.received(refused);
         } else if (packet instanceof Packet.SessionOpened opened) {

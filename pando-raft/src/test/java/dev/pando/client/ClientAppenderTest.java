@@ -260,17 +260,15 @@ class ClientAppenderTest {
     }
 
     @Test
-    void whatWasSentInASessionThatIsForgottenIsNeverSentAgain() {
+    void anAppendThatFindsItsSessionGoneContinuesInAnother() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "before"));
         long first = world.cluster.sessions().get(0);
         world.cluster.forgetSession(first);
 
-        CompletableFuture<Appended> sent = world.append(client, "sent");
-        assertThat(world.failure(sent)).isInstanceOf(OutcomeUnknownException.class);
-        world.await(world.append(client, "after"));
+        world.await(world.append(client, "sent"));
 
-        assertThat(world.cluster.texts()).containsExactly("before", "after");
+        assertThat(world.cluster.texts()).containsExactly("before", "sent");
         assertThat(world.cluster.sessions()).hasSize(1).doesNotContain(first);
     }
 
@@ -368,10 +366,10 @@ class ClientAppenderTest {
         world.cluster.forgetSession(first);
         world.cluster.openSession(first); // a request that came late
 
-        assertThat(world.failure(world.append(client, "sent"))).isInstanceOf(OutcomeUnknownException.class);
-        world.await(world.append(client, "after"));
+        world.await(world.append(client, "sent"));
 
-        assertThat(world.cluster.texts()).containsExactly("before", "after");
+        assertThat(world.cluster.texts()).containsExactly("before", "sent");
+        assertThat(world.cluster.sessions()).hasSize(2);
     }
 
     private static List<Packet.Append> renewals(FakeMember member) {
@@ -389,11 +387,8 @@ class ClientAppenderTest {
         List<CompletableFuture<Appended>> results = world.appendAll(client, numbered(0, 1500));
         world.until("all have ended", () -> results.stream().allMatch(CompletableFuture::isDone));
 
-        long failed = results.stream()
-                .filter(CompletableFuture::isCompletedExceptionally)
-                .count();
-        assertThat(failed).isEqualTo(1024);
-        assertThat(world.cluster.texts().subList(1, 477)).isEqualTo(numbered(1024, 1500));
+        assertThat(results).noneMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(world.cluster.texts().subList(1, 1501)).isEqualTo(numbered(0, 1500));
     }
 
     @Test
@@ -409,7 +404,7 @@ class ClientAppenderTest {
         });
 
         assertThat(world.failure(world.append(client, new byte[1000])))
-                .isInstanceOf(OutcomeUnknownException.class)
+                .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("INVALID");
         world.await(world.append(client, "2"));
 

@@ -157,7 +157,7 @@ final class CommandsTest {
         world.a.script((connection, packet) ->
                 packet instanceof Packet.Append append && refuse(connection, append, Code.INVALID));
         assertThat(world.failure(submit(client, "never")))
-                .isInstanceOf(OutcomeUnknownException.class)
+                .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("It is said to be INVALID.");
         world.pass(seconds(10));
         assertThat(world.a.heard(Packet.Append.class)).hasSize(1);

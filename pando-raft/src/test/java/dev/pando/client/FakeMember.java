@@ -34,6 +34,7 @@ final class FakeMember implements Transport.Acceptor {
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
     private final AtomicLong bytesOfEntriesSent = new AtomicLong();
     private volatile Script script = (connection, packet) -> false;
+    private volatile int level = Hello.LEVEL;
     private volatile ClusterId greetsAs;
     private volatile boolean asksForCluster = true;
     private volatile Verdict.@Nullable Refusal refusal;
@@ -89,6 +90,10 @@ final class FakeMember implements Transport.Acceptor {
         script = (connection, packet) -> false;
     }
 
+    void supportOnlyLevelOne() {
+        level = 1;
+    }
+
     void greetAs(ClusterId other) {
         greetsAs = other;
     }
@@ -132,7 +137,7 @@ final class FakeMember implements Transport.Acceptor {
         if (hello.expected() != null && !hello.expected().equals(id)) {
             return new Verdict.Refusal(Verdict.Code.OTHER_MEMBER, "This is another member.");
         }
-        return new Verdict.Welcome(Hello.LEVEL, greetsAs, id, MAX_ENTRY_BYTES, 1, 0);
+        return new Verdict.Welcome(level, greetsAs, id, MAX_ENTRY_BYTES, 1, 0);
     }
 
     @Override
@@ -228,6 +233,9 @@ final class FakeMember implements Transport.Acceptor {
             } else if (packet instanceof Packet.OpenSession open) {
                 long index = cluster.openSession(open.session());
                 connection.send(0, new Packet.SessionOpened(open.requestId(), open.session(), index));
+            } else if (packet instanceof Packet.CloseSession close) {
+                cluster.forgetSession(close.session());
+                connection.send(0, new Packet.AppendRefused(close.session(), 0, refusal(Refusal.Code.NO_SESSION), 0));
             } else if (packet instanceof Packet.Append append) {
                 append(connection, append);
             } else if (packet instanceof Packet.Query query) {

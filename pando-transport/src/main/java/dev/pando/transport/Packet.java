@@ -115,7 +115,19 @@ public sealed interface Packet {
     }
 
     /**
-     * Reports that the sender rejected a session's appends from {@code firstSequence} on.
+     * A part of one large outcome, sent instead of {@link CommandResults} to a client that states its commands' targets.
+     * An outcome's chunks are sent in order, with no other chunk between them. Needs protocol level 2.
+     *
+     * @param totalBytes the size of the whole outcome
+     * @param offset the position of these bytes in the outcome
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record ResultChunk(long session, long sequence, int totalBytes, int offset, byte[] bytes) implements Packet {}
+
+    /**
+     * Reports that the sender rejected a session's appends from {@code firstSequence} on. A nonzero
+     * {@code firstSequence} is that of one {@link Append}, which gets at most one such rejection. Clients rely on this
+     * to prove that a payload never entered the log.
      *
      * @param expected the sequence number that the sender expects next, or 0 if the order is not the problem
      */

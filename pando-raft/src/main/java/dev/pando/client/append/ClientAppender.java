@@ -9,6 +9,7 @@ import dev.pando.client.connection.FailoverConnection;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.InflightWindow;
+import dev.pando.internal.ResultChunks;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.util.ArrayDeque;
@@ -50,6 +51,7 @@ public final class ClientAppender {
     private final RetryPacer pacer;
     private final HaltFailover halts;
     private final CommandLimit commands = new CommandLimit();
+    private final ResultChunks chunks = new ResultChunks();
 
     /** Appends that have no sequence number yet, in call order. */
     private final ArrayDeque<ClientAppend> waiting = new ArrayDeque<>();
@@ -229,6 +231,16 @@ public final class ClientAppender {
         }
         if (hasProgress) {
             onAcknowledged(Math.max(sequence, window.first()));
+        }
+    }
+
+    public void received(Packet.ResultChunk chunk) {
+        if (!window.isEmpty()) {
+            pacer.madeProgress(true);
+        }
+        Packet.CommandResults results = chunks.add(chunk);
+        if (results != null) {
+            received(results);
         }
     }
 

@@ -44,7 +44,7 @@ public final class AppendRouter {
     /** Handles an append from a client that is connected here. Duplicates of applied entries are acknowledged again. */
     public void fromClient(Connection client, Packet.Append append) {
         clients.attach(append.session(), client);
-        if (clients.rejectIfBacklogged(client, append)) {
+        if (!clients.accept(client, append)) {
             return;
         }
         CommandResultSource machines = append.machine() == 0 ? null : results;

@@ -48,13 +48,16 @@ final class ClientAcknowledger {
         }
     }
 
-    /** Applies back-pressure: rejects the append if results are waiting for its client. Returns whether it did. */
-    boolean rejectIfBacklogged(Connection client, Packet.Append append) {
+    /** Prepares for an append's results. Applies back-pressure: while results wait, rejects it and returns false. */
+    boolean accept(Connection client, Packet.Append append) {
+        if (append.target() != null) {
+            outbox.allowChunks(client); // only a client at protocol level 2 states a target
+        }
         boolean isRejected = outbox.hasBacklog(client) && !AppendAdmission.isRenewal(append);
         if (isRejected) {
             node.respond(client, AppendAdmission.rejection(append, BACKLOG, 0));
         }
-        return isRejected;
+        return !isRejected;
     }
 
     void connectionClosed(Connection client) {

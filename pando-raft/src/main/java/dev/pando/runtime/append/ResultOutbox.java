@@ -1,12 +1,17 @@
 package dev.pando.runtime.append;
 
+import dev.pando.internal.ResultChunks;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Connection;
+import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.CommandResults;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,7 +32,10 @@ final class ResultOutbox {
     private final long maxBytes;
 
     /** No backlog is empty. */
-    private final Map<Connection, ArrayDeque<CommandResults>> backlogs = new LinkedHashMap<>();
+    private final Map<Connection, ArrayDeque<Packet>> backlogs = new LinkedHashMap<>();
+
+    /** The connections whose clients understand {@link Packet.ResultChunk}. */
+    private final Set<Connection> chunked = new HashSet<>();
 
     private long bytes;
     private boolean isPollScheduled;
@@ -42,39 +50,41 @@ final class ResultOutbox {
         return !backlogs.isEmpty() && backlogs.containsKey(client);
     }
 
+    void allowChunks(Connection client) {
+        chunked.add(client);
+    }
+
     void send(Connection client, CommandResults results) {
-        if (hasBacklog(client) || !trySend(client, results)) {
-            hold(client, results);
+        CommandResults kept = hasBacklog(client) && bytes + sizeOf(results) > maxBytes ? discarded(results) : results;
+        for (Packet packet : chunked.contains(client) ? ResultChunks.split(kept) : List.of(kept)) {
+            if (hasBacklog(client) || !trySend(client, packet)) {
+                bytes += sizeOf(packet);
+                backlogs.computeIfAbsent(client, connection -> new ArrayDeque<>()).add(packet);
+                schedulePoll();
+            }
         }
     }
 
     void connectionClosed(Connection client) {
-        ArrayDeque<CommandResults> backlog = backlogs.remove(client);
+        chunked.remove(client);
+        ArrayDeque<Packet> backlog = backlogs.remove(client);
         if (backlog != null) {
-            backlog.forEach(results -> bytes -= sizeOf(results));
+            backlog.forEach(packet -> bytes -= sizeOf(packet));
         }
     }
 
-    private boolean trySend(Connection client, CommandResults results) {
+    private boolean trySend(Connection client, Packet packet) {
         long queuedBytes = client.queuedBytes();
-        if (queuedBytes + sizeOf(results) <= MAX_QUEUED_BYTES) {
-            node.respond(client, results); // batched with the other responses of this loop iteration
+        if (queuedBytes + sizeOf(packet) <= MAX_QUEUED_BYTES) {
+            node.respond(client, packet); // batched with the other responses of this loop iteration
             return true;
         }
-        return queuedBytes < MAX_QUEUED_BYTES && client.send(node.group(), results);
+        return queuedBytes < MAX_QUEUED_BYTES && client.send(node.group(), packet);
     }
 
-    private void hold(Connection client, CommandResults results) {
-        CommandResults held = results;
-        if (bytes + sizeOf(results) > maxBytes) {
-            held = new CommandResults(
-                    results.session(),
-                    results.firstSequence(),
-                    Collections.nCopies(results.outcomes().size(), UNAVAILABLE));
-        }
-        bytes += sizeOf(held);
-        backlogs.computeIfAbsent(client, connection -> new ArrayDeque<>()).add(held);
-        schedulePoll();
+    private static CommandResults discarded(CommandResults results) {
+        return new CommandResults(
+                results.session(), results.firstSequence(), Collections.nCopies(results.outcomes().size(), UNAVAILABLE));
     }
 
     private void schedulePoll() {
@@ -95,9 +105,12 @@ final class ResultOutbox {
         schedulePoll();
     }
 
-    private static long sizeOf(CommandResults results) {
+    private static long sizeOf(Packet packet) {
+        if (packet instanceof Packet.ResultChunk chunk) {
+            return chunk.bytes().length;
+        }
         long size = 0;
-        for (byte[] outcome : results.outcomes()) {
+        for (byte[] outcome : ((CommandResults) packet).outcomes()) {
             size += outcome.length;
         }
         return size;

@@ -7,6 +7,7 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.ResultChunks;
 import dev.pando.runtime.session.ClientConnection;
 import dev.pando.runtime.session.Session;
 import dev.pando.transport.Connection;
@@ -54,6 +55,7 @@ public final class SessionProxy implements Connection {
     private long bytes;
 
     private final Map<Long, Opening> openings = new HashMap<>();
+    private final ResultChunks chunks = new ResultChunks();
 
     /**
      * A pending request to open a session.
@@ -210,6 +212,11 @@ public final class SessionProxy implements Connection {
         } else if (packet instanceof Packet.CommandResults results) {
             inFlightOf(results.session()).forEach(append -> append.applied(results));
             finishCompleted(results.session());
+        } else if (packet instanceof Packet.ResultChunk chunk) {
+            Packet.CommandResults results = chunks.add(chunk);
+            if (results != null) {
+                onResponse(results);
+            }
         } else if (packet instanceof Packet.AppendRefused rejected) {
             inFlightOf(rejected.session()).forEach(append -> rejected(append, rejected));
         } else if (packet instanceof Packet.Refused refused && refused.refusal().code() == Refusal.Code.INVALID) {

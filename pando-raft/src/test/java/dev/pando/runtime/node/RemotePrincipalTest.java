@@ -63,7 +63,8 @@ final class RemotePrincipalTest {
                 .containsExactlyInAnyOrder(
                         "Append",
                         "OpenSession",
-                        "Tail",
+"CloseSession",
+ "Tail",
                         "TailCredit",
                         "TailCancel",
                         "Query",
@@ -72,7 +73,7 @@ final class RemotePrincipalTest {
                         "Reconfigure",
                         "Transfer",
                         "Status");
-        assertThat(sayable(client, true)).doesNotContain("Append", "OpenSession");
+        assertThat(sayable(client, true)).doesNotContain("Append", "OpenSession", "CloseSession");
         assertThat(client.maySend(new Packet.OpenSession(1, 2, MEMBER, 0, false)))
                 .isFalse();
         Server server = new Server(MEMBER, "nowhere:1");
@@ -97,7 +98,8 @@ final class RemotePrincipalTest {
                         "Raft",
                         "Append",
                         "OpenSession",
-                        "Join",
+"CloseSession",
+ "Join",
                         "SnapshotQuery",
                         "SnapshotOffer",
                         "SnapshotRead",

@@ -12,6 +12,7 @@ import java.util.List;
 final class Asker implements ConnectionHandler {
     private final List<Packet> requests;
     private final List<Packet> answers = new ArrayList<>();
+    private final List<Connection> connections = new ArrayList<>();
     private boolean closed;
 
     private Asker(List<Packet> requests) {
@@ -30,6 +31,11 @@ final class Asker implements ConnectionHandler {
         return asker;
     }
 
+    /** Sends a further request, once the connection is open. */
+    void send(Packet request) {
+        connections.get(0).send(0, request);
+    }
+
     List<Packet> answers() {
         return answers;
     }
@@ -41,6 +47,7 @@ final class Asker implements ConnectionHandler {
 
     @Override
     public void opened(Connection connection, Verdict.Welcome welcome) {
+        connections.add(connection);
         requests.forEach(request -> connection.send(0, request));
     }
 

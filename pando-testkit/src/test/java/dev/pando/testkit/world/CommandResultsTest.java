@@ -7,12 +7,16 @@ import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.Raft;
 import dev.pando.StateMachine;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.transport.Packet;
+import dev.pando.transport.testing.MemoryOptions;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What members say to clients of their commands. */
@@ -116,6 +120,45 @@ final class CommandResultsTest {
         assertThat(outcomes(answers)).allSatisfy(outcome -> assertThat(outcome).hasSize(400_001));
         List<byte[]> again = outcomes(ask(follower(), append));
         assertThat(again.stream().map(outcome -> outcome.length)).containsExactly(0, 400_001, 400_001);
+    }
+
+    @Test
+    void resultsWaitForAFullSendQueue() {
+        SimulatedCluster slow = SimulatedCluster.of(
+                1,
+                1,
+                Raft.options().machine(TYPE, Filler::new),
+                MemoryOptions.defaults().withSendQueueBytes(4 << 20).withDelays(100_000_000, 100_000_000));
+        List<ThreadlessClient> clients = new ArrayList<>();
+        slow.machine()
+                .startClient((loop, transport) -> clients.add(new ThreadlessClient(
+                        loop, transport, new SeededRandom(1), List.of(slow.leader().address()))));
+        List<CompletableFuture<Integer>> results = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            results.add(clients.get(0).submit(TYPE, 1_500_000L).thenApply(bytes -> (int) bytes[bytes.length - 1]));
+        }
+
+        assertThat(results.stream().map(slow::await).toList())
+                .isEqualTo(IntStream.rangeClosed(1, 20).boxed().toList());
+    }
+
+    @Test
+    void aClientWithABacklogOfResultsGetsNoCommandAdmitted() {
+        Packet.Append large = commands(open(), 1, 3_000_000L, 3_000_000L);
+        Machine own = cluster.machine();
+        Machine member = cluster.leader();
+        cluster.network().delays(member.host(), own.host(), 200_000_000, 200_000_000);
+        Asker asker = Asker.asks(own, member, large);
+        cluster.runFor(300);
+
+        asker.send(commands(large.opened(), 3, 1L));
+        cluster.runFor(2_000);
+
+        assertThat(asker.answers())
+                .extracting(answer -> answer instanceof Packet.AppendRefused refused
+                        ? refused.refusal().code() + " " + refused.firstSequence()
+                        : "result " + ((Packet.CommandResults) answer).firstSequence())
+                .containsExactly("result 1", "BUSY 3", "result 2");
     }
 
     @Test
