@@ -84,9 +84,7 @@ final class CommandFailuresTest {
         world.await(client.close(null));
         world.pass(seconds(1));
 
-        assertThat(world.a.heard(Packet.Append.class))
-                .singleElement()
-                .matches(append -> append.target() == null);
+        assertThat(world.a.heard(Packet.Append.class)).singleElement().matches(append -> append.target() == null);
         assertThat(world.a.heard(Packet.CloseSession.class)).isEmpty();
     }
 
@@ -189,7 +187,8 @@ final class CommandFailuresTest {
         assertThat(world.await(submit(client, ECHO, "meanwhile"))).isEqualTo("meanwhile");
         assertThat(halted).isNotDone();
         assertThat(world.failure(halted))
-                .isInstanceOfSatisfying(MachineHaltedException.class, e -> assertThat(e.index()).isEqualTo(7))
+                .isInstanceOfSatisfying(
+                        MachineHaltedException.class, e -> assertThat(e.index()).isEqualTo(7))
                 .hasMessage("It has halted.");
         assertThat(world.failure(submit(client, BAD, "later"))).isInstanceOf(MachineHaltedException.class);
         assertThat(world.b.heard(Packet.Append.class)).hasSize(1);

@@ -121,6 +121,11 @@ final class FakeMember implements Transport.Acceptor {
     }
 
     @Override
+    public int highestLevel() {
+        return level;
+    }
+
+    @Override
     public Verdict greet(Hello hello) {
         Verdict.Refusal no = refusal;
         if (no != null) {
@@ -137,7 +142,7 @@ final class FakeMember implements Transport.Acceptor {
         if (hello.expected() != null && !hello.expected().equals(id)) {
             return new Verdict.Refusal(Verdict.Code.OTHER_MEMBER, "This is another member.");
         }
-        return new Verdict.Welcome(level, greetsAs, id, MAX_ENTRY_BYTES, 1, 0);
+        return new Verdict.Welcome(Hello.LEVEL, greetsAs, id, MAX_ENTRY_BYTES, 1, 0);
     }
 
     @Override

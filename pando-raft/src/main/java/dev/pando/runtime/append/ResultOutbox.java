@@ -59,7 +59,8 @@ final class ResultOutbox {
         for (Packet packet : chunked.contains(client) ? ResultChunks.split(kept) : List.of(kept)) {
             if (hasBacklog(client) || !trySend(client, packet)) {
                 bytes += sizeOf(packet);
-                backlogs.computeIfAbsent(client, connection -> new ArrayDeque<>()).add(packet);
+                backlogs.computeIfAbsent(client, connection -> new ArrayDeque<>())
+                        .add(packet);
                 schedulePoll();
             }
         }
@@ -84,7 +85,9 @@ final class ResultOutbox {
 
     private static CommandResults discarded(CommandResults results) {
         return new CommandResults(
-                results.session(), results.firstSequence(), Collections.nCopies(results.outcomes().size(), UNAVAILABLE));
+                results.session(),
+                results.firstSequence(),
+                Collections.nCopies(results.outcomes().size(), UNAVAILABLE));
     }
 
     private void schedulePoll() {

@@ -92,7 +92,8 @@ public final class ClientConnection implements Connection {
         } else if (packet instanceof Packet.CommandResults results) {
             return new Packet.CommandResults(numberOf(results.session()), results.firstSequence(), results.outcomes());
         } else if (packet instanceof Packet.ResultChunk chunk) {
-            return new Packet.ResultChunk(numberOf(chunk.session()), chunk.sequence(), chunk.totalBytes(), chunk.offset(), chunk.bytes());
+            return new Packet.ResultChunk(
+                    numberOf(chunk.session()), chunk.sequence(), chunk.totalBytes(), chunk.offset(), chunk.bytes());
         } else if (packet instanceof Packet.AppendRefused refused) {
             return new Packet.AppendRefused(
                     numberOf(refused.session()), refused.firstSequence(), refused.refusal(), refused.expected());

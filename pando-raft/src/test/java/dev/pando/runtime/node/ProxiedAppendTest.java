@@ -14,7 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ProxiedAppendTest {
-    private static final MachineType<String, String> TYPE = new MachineType<>("a", Codec.strings(), Codec.strings(), "b");
+    private static final MachineType<String, String> TYPE =
+            new MachineType<>("a", Codec.strings(), Codec.strings(), "b");
     private static final byte[] NOT_DONE = CommandOutcome.<String>notDone("No.").encode(Codec.strings());
 
     private final ProxiedAppend command = new ProxiedAppend(1, 1, 1, TYPE, List.of(new byte[1]));

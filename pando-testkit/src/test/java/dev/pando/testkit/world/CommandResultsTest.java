@@ -132,7 +132,10 @@ final class CommandResultsTest {
         List<ThreadlessClient> clients = new ArrayList<>();
         slow.machine()
                 .startClient((loop, transport) -> clients.add(new ThreadlessClient(
-                        loop, transport, new SeededRandom(1), List.of(slow.leader().address()))));
+                        loop,
+                        transport,
+                        new SeededRandom(1),
+                        List.of(slow.leader().address()))));
         List<CompletableFuture<Integer>> results = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             results.add(clients.get(0).submit(TYPE, 1_500_000L).thenApply(bytes -> (int) bytes[bytes.length - 1]));

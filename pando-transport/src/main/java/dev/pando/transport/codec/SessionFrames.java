@@ -7,9 +7,9 @@ import java.util.List;
 
 /** Encodes and decodes the frames for client sessions that need protocol level 2: frame types 160 to 175. */
 final class SessionFrames {
-    static final List<FrameType<?>> TYPES =
-            List.of(new FrameType<>(160, Packet.CloseSession.class, SessionFrames::write, SessionFrames::closeSession),
- new FrameType<>(161, Packet.ResultChunk.class, SessionFrames::write, SessionFrames::resultChunk));
+    static final List<FrameType<?>> TYPES = List.of(
+            new FrameType<>(160, Packet.CloseSession.class, SessionFrames::write, SessionFrames::closeSession),
+            new FrameType<>(161, Packet.ResultChunk.class, SessionFrames::write, SessionFrames::resultChunk));
 
     /** The largest result that any cluster sends, and the byte that precedes it. */
     private static final int MAX_OUTCOME_BYTES = LogEntry.MAX_PAYLOAD_BYTES + Packet.QueryReply.MAX_BYTES + 1;
