@@ -96,8 +96,8 @@ public interface PandoClient extends AutoCloseable {
      *   <li>A command for a state machine that the members have not registered fails with a
      *       {@link NotDoneException} that says so. A read that the member finds invalid, or for which the state
      *       machine throws, fails with {@link NotDoneException}.
-     *   <li>Results above {@link RaftOptions#maxEntryBytes} plus 4 MiB are not sent. Such a command fails with {@link OutcomeUnknownException}, and such
-     *       a read with {@link NotDoneException}.
+     *   <li>Results above {@link RaftOptions#maxEntryBytes} plus 4 MiB are not sent. Such a command fails with
+     *       {@link OutcomeUnknownException}, and such a read with {@link NotDoneException}.
      * </ul>
      *
      * @param type the type that the members registered with {@link RaftOptions#machine}

@@ -115,8 +115,8 @@ public sealed interface Packet {
     }
 
     /**
-     * A part of one large outcome, sent instead of {@link CommandResults} to a client that states its commands' targets.
-     * An outcome's chunks are sent in order, with no other chunk between them. Needs protocol level 2.
+     * A part of one large outcome, sent instead of {@link CommandResults} to a client that states its commands'
+     * targets. An outcome's chunks are sent in order, with no other chunk between them. Needs protocol level 2.
      *
      * @param totalBytes the size of the whole outcome
      * @param offset the position of these bytes in the outcome
