@@ -34,7 +34,7 @@ final class CommandsTest {
 
     private CompletableFuture<String> submit(ClientEngine client, MachineType<String, String> type, String command) {
         byte[] encoded = command.getBytes(UTF_8);
-        ClientCommand pending = new ClientCommand(type.id(), encoded, false);
+        ClientCommand pending = new ClientCommand(type, encoded, false);
         world.room.forceAcquire(encoded.length);
         client.submit(pending);
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
@@ -157,7 +157,7 @@ final class CommandsTest {
         world.a.script((connection, packet) ->
                 packet instanceof Packet.Append append && refuse(connection, append, Code.INVALID));
         assertThat(world.failure(submit(client, "never")))
-                .isInstanceOf(OutcomeUnknownException.class)
+                .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("It is said to be INVALID.");
         world.pass(seconds(10));
         assertThat(world.a.heard(Packet.Append.class)).hasSize(1);

@@ -34,6 +34,7 @@ final class FakeMember implements Transport.Acceptor {
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
     private final AtomicLong bytesOfEntriesSent = new AtomicLong();
     private volatile Script script = (connection, packet) -> false;
+    private volatile int level = Hello.LEVEL;
     private volatile ClusterId greetsAs;
     private volatile boolean asksForCluster = true;
     private volatile int electionTimeoutMs;
@@ -106,6 +107,10 @@ final class FakeMember implements Transport.Acceptor {
         return handshakes.get();
     }
 
+    void supportOnlyLevelOne() {
+        level = 1;
+    }
+
     void greetAs(ClusterId other) {
         greetsAs = other;
     }
@@ -130,6 +135,11 @@ final class FakeMember implements Transport.Acceptor {
 
     void dropConnections() {
         sessions.forEach(session -> session.connection.close());
+    }
+
+    @Override
+    public int highestLevel() {
+        return level;
     }
 
     @Override
@@ -246,6 +256,9 @@ final class FakeMember implements Transport.Acceptor {
             } else if (packet instanceof Packet.OpenSession open) {
                 long index = cluster.openSession(open.session());
                 connection.send(0, new Packet.SessionOpened(open.requestId(), open.session(), index));
+            } else if (packet instanceof Packet.CloseSession close) {
+                cluster.forgetSession(close.session());
+                connection.send(0, new Packet.AppendRefused(close.session(), 0, refusal(Refusal.Code.NO_SESSION), 0));
             } else if (packet instanceof Packet.Append append) {
                 append(connection, append);
             } else if (packet instanceof Packet.Query query) {

@@ -58,6 +58,9 @@ public final class AppendRouter {
                     AppendAdmission.rejection(append, new Packet.Refusal(Packet.Refusal.Code.HALTED, null, why), 0));
             return;
         }
+        if (!clients.accept(client, append)) {
+            return;
+        }
         CommandResultSource machines = append.machine() == 0 ? null : results;
         if (machines != null) {
             machines.watch(append.session());
@@ -161,6 +164,14 @@ public final class AppendRouter {
 
     public void openForMember(Connection connection, MemberId sender, Packet.OpenSession open) {
         opener.fromMember(connection, sender, open);
+    }
+
+    /** Handles a request to close a client's session, from the client or from the member that forwards it. */
+    public void closeSession(Connection sender, Packet.CloseSession close) {
+        if (!close.forwarded()) {
+            clients.attach(close.session(), sender);
+        }
+        opener.close(sender, close);
     }
 
     public void applied(List<LogEntry> entries) {

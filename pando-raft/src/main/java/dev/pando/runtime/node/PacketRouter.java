@@ -113,6 +113,8 @@ final class PacketRouter {
         } else if (packet instanceof Packet.Registered registered) {
             components.registrations.update(sender, registered.machines());
             components.catalog.tick(); // the member's first command may follow at once
+        } else if (packet instanceof Packet.CloseSession close) {
+            components.appends.closeSession(connection, close);
         } else if (!(packet instanceof Packet.Refused)) { // a rejection here is for an abandoned snapshot fetch
             request(connection, packet);
         }
@@ -123,6 +125,8 @@ final class PacketRouter {
             components.appends.fromClient(connection, append);
         } else if (packet instanceof Packet.OpenSession open) {
             components.appends.openForClient(connection, open);
+        } else if (packet instanceof Packet.CloseSession close) {
+            components.appends.closeSession(connection, close);
         } else if (packet instanceof Packet.Tail tail) {
             tails.begin(connection, tail);
         } else if (packet instanceof Packet.TailCredit credit) {

@@ -18,6 +18,9 @@ final class ClientResultSender {
     /** The placeholder for a result that is too large to send or is no longer cached. */
     private static final byte[] UNAVAILABLE = {};
 
+    /** The limit on an encoded outcome, whose first byte is not part of the result. It always fits into a frame. */
+    private final long maxOutcomeBytes;
+
     private final HostedMachines machines;
     private final AppliedIndexWaiters waiters;
     private final BiConsumer<Long, Packet> send;
@@ -39,7 +42,12 @@ final class ClientResultSender {
     }
 
     /** @param send sends a packet to the client that owns the session */
-    ClientResultSender(HostedMachines machines, AppliedIndexWaiters waiters, BiConsumer<Long, Packet> send) {
+    ClientResultSender(
+            HostedMachines machines,
+            AppliedIndexWaiters waiters,
+            int maxEntryBytes,
+            BiConsumer<Long, Packet> send) {
+        this.maxOutcomeBytes = 1L + maxEntryBytes + Packet.QueryReply.MAX_BYTES;
         this.machines = machines;
         this.waiters = waiters;
         this.send = send;
@@ -85,7 +93,7 @@ final class ClientResultSender {
     }
 
     private void addToBatch(long session, Batch batch, long sequence, byte[] outcome) {
-        byte[] sendable = outcome.length > Packet.QueryReply.MAX_BYTES ? UNAVAILABLE : outcome;
+        byte[] sendable = outcome.length > maxOutcomeBytes ? UNAVAILABLE : outcome;
         if (!batch.isFollowedBy(sequence, sendable.length)) {
             flush(session, batch);
         }

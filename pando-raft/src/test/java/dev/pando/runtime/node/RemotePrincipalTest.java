@@ -63,6 +63,7 @@ final class RemotePrincipalTest {
                 .containsExactlyInAnyOrder(
                         "Append",
                         "OpenSession",
+                        "CloseSession",
                         "Tail",
                         "TailCredit",
                         "TailCancel",
@@ -72,7 +73,7 @@ final class RemotePrincipalTest {
                         "Reconfigure",
                         "Transfer",
                         "Status");
-        assertThat(sayable(client, true)).doesNotContain("Append", "OpenSession");
+        assertThat(sayable(client, true)).doesNotContain("Append", "OpenSession", "CloseSession");
         assertThat(client.maySend(new Packet.OpenSession(1, 2, MEMBER, 0, false)))
                 .isFalse();
         Server server = new Server(MEMBER, "nowhere:1");
@@ -97,6 +98,7 @@ final class RemotePrincipalTest {
                         "Raft",
                         "Append",
                         "OpenSession",
+                        "CloseSession",
                         "Join",
                         "SnapshotQuery",
                         "SnapshotOffer",
