@@ -34,6 +34,7 @@ public final class BufferedListener implements Listener {
     private final ArrayDeque<Entry> buffer = new ArrayDeque<>();
     private long owedCredit;
     private boolean closed;
+    private BlockingGuard guard = BlockingGuard.NONE;
 
     /** How the stream ended, or null while more entries may arrive. */
     private @Nullable End end;
@@ -70,6 +71,17 @@ public final class BufferedListener implements Listener {
     public BufferedListener(Options options, Source source) {
         this.options = options;
         this.source = source;
+    }
+
+    /** Sets the guard that a read must pass if it has to wait, and returns this listener. */
+    public BufferedListener guardedBy(BlockingGuard newGuard) {
+        lock.lock();
+        try {
+            guard = newGuard;
+        } finally {
+            lock.unlock();
+        }
+        return this;
     }
 
     public void grantInitialCredit() {
@@ -212,6 +224,7 @@ public final class BufferedListener implements Listener {
             }
             long leftNanos = timeoutNanos;
             while (buffer.isEmpty() && !closed && end == null && leftNanos > 0) {
+                guard.check();
                 leftNanos = changed.awaitNanos(leftNanos);
             }
             if (closed) {

@@ -29,6 +29,14 @@ public interface EventLoop extends Executor {
     /** Sets a hook that runs after each batch of tasks. Call it once, before the first task. */
     void afterTasks(Runnable hook);
 
+    /** Returns whether the current thread is inside one of this loop's tasks. False for a loop without threads. */
+    default boolean isRunningHere() {
+        return false;
+    }
+
+    /** Declares that the loop runs application code. A loop with a thread then reports stalls. Call it at most once. */
+    default void runsApplicationCode(ApplicationLoop description) {}
+
     /** Returns monotonic time; only differences are meaningful. */
     long nanoTime();
 

@@ -31,6 +31,7 @@ public final class ThreadEventLoop implements EventLoop {
 
     private final Consumer<Throwable> onFailure;
     private final Thread thread;
+    private final TaskTracker tasks = new TaskTracker();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition wake = lock.newCondition();
     private final Condition capacityFreed = lock.newCondition();
@@ -60,6 +61,9 @@ public final class ThreadEventLoop implements EventLoop {
 
     /** Set before the first task; afterwards only the runner reads it. */
     private volatile Runnable afterTasks = () -> {};
+
+    /** Null unless the loop runs application code. */
+    private volatile @Nullable ApplicationLoop application;
 
     /** @param onFailure receives any exception that a task throws; the loop keeps running until it is closed */
     public ThreadEventLoop(String name, ThreadFactory threads, Consumer<Throwable> onFailure) {
@@ -154,6 +158,29 @@ public final class ThreadEventLoop implements EventLoop {
     }
 
     @Override
+    public boolean isRunningHere() {
+        return tasks.isRunningHere();
+    }
+
+    @Override
+    public void runsApplicationCode(ApplicationLoop description) {
+        lock.lock();
+        try {
+            if (!closed) {
+                application = description;
+                StallWatchdog.SHARED.watch(tasks, description.stalls());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    static @Nullable ApplicationLoop applicationLoopOfCurrentThread() {
+        ThreadEventLoop own = CURRENT.get();
+        return own == null ? null : own.application;
+    }
+
+    @Override
     public long nanoTime() {
         return System.nanoTime();
     }
@@ -177,6 +204,7 @@ public final class ThreadEventLoop implements EventLoop {
         while (awaitTasks()) {
             runBatch();
         }
+        StallWatchdog.SHARED.unwatch(tasks);
     }
 
     /** Runs the batch that the calling thread has acquired, and a few of the batches that follow. */
@@ -221,6 +249,7 @@ public final class ThreadEventLoop implements EventLoop {
     }
 
     private void runOne(Runnable task) {
+        tasks.begin();
         try {
             task.run();
         } catch (Throwable failure) {
@@ -230,6 +259,7 @@ public final class ThreadEventLoop implements EventLoop {
                 failure.addSuppressed(another); // the runner must continue, or the loop would stall permanently
             }
         }
+        tasks.end();
     }
 
     /** Waits until the loop's thread has acquired a batch. Returns false once the loop is closed. */

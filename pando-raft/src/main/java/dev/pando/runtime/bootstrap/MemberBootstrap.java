@@ -168,10 +168,10 @@ public final class MemberBootstrap {
             NodeResources resources = new NodeResources(
                     config, environment, loops, store, identityStore, log, incarnation, via, new CompletableFuture<>());
             RaftNode node = new RaftNode(resources);
-            CompletableFuture<Void> closed = new CompletableFuture<>();
+            CompletableFuture<Void> closed = loops.snapshotsGuard.newFuture();
             LocalMember member = new LocalMember(node, resources, closed);
             node.onStop(new MemberShutdown(resources, node.components(), member, listening, directory, closed));
-            loops.attach(node::fail, node.components().repairCoordinator::found, log);
+            loops.attach(identity.member(), node::fail, node.components().repairCoordinator::found, log);
             return new Started(member, launch(node, resources, acceptor, identity, intent));
         } catch (CorruptLogException e) {
             log.warn("{} The member can't start until it has fetched the missing data from other members.", e.damage());

@@ -1,6 +1,10 @@
 package dev.pando.runtime.env;
 
 import dev.pando.StorageFailedException;
+import dev.pando.core.membership.MemberId;
+import dev.pando.internal.ApplicationLoop;
+import dev.pando.internal.ApplicationLoop.Work;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
 import java.io.IOException;
 import java.util.function.BiConsumer;
@@ -12,8 +16,9 @@ import org.slf4j.event.Level;
  * The event loops of one member. Any thread may submit tasks to them.
  *
  * <p>{@link #node} runs the Raft core, {@link #writer} writes the Raft log, {@link #reader} reads stored data,
- * {@link #callbacks} completes futures and calls the application's listeners, {@link #preallocator} prepares log
- * segment files, {@link #snapshots} writes and loads snapshots, and {@link #machines} runs the state machines.
+ * {@link #callbacks} completes futures and feeds listeners, {@link #preallocator} prepares log segment files,
+ * {@link #snapshots} writes and loads snapshots, and {@link #machines} runs the state machines. {@link #notifier} calls
+ * subscribers on a loop of its own.
  */
 public final class MemberLoops {
     public final EventLoop node;
@@ -23,9 +28,22 @@ public final class MemberLoops {
     public final EventLoop preallocator;
     public final EventLoop snapshots;
     public final EventLoop machines;
+    public final Notifier notifier;
+
+    /** Guards the member's blocking calls and futures, except those that {@link #snapshotsGuard} guards. */
+    public final BlockingGuard guard;
+
+    /** Guards the calls that also need the snapshot loop: compacting, leaving and closing. */
+    public final BlockingGuard snapshotsGuard;
+
+    private final boolean withMachines;
     private volatile @Nullable Owner owner;
 
-    private record Owner(Consumer<Throwable> fail, BiConsumer<IOException, Runnable> readFailed, MemberLogger log) {}
+    private record Owner(
+            MemberId member,
+            Consumer<Throwable> fail,
+            BiConsumer<IOException, Runnable> readFailed,
+            MemberLogger log) {}
 
     /** @param withMachines whether the member runs state machines, which then get their own loop */
     public MemberLoops(Environment environment, String name, boolean withMachines) {
@@ -36,6 +54,21 @@ public final class MemberLoops {
         this.preallocator = environment.loop(name + "-filler", this::failMember);
         this.snapshots = environment.loop(name + "-snapshots", this::failMember);
         this.machines = withMachines ? environment.loop(name + "-machines", this::failMember) : snapshots;
+        this.withMachines = withMachines;
+        this.notifier = new Notifier(
+                () -> watched(environment.loop(name + "-notifier", this::callbackFailed), Work.NOTIFICATIONS),
+                message -> warn(message, null));
+        // The callback loop comes first, because its tasks may run within a task of the state machine loop.
+        this.guard = BlockingGuard.NONE
+                .rejecting(
+                        callbacks::isRunningHere,
+                        "a continuation of one of this member's futures, or other code on its delivery thread,")
+                .rejecting(
+                        () -> withMachines && machines.isRunningHere(),
+                        "one of this member's state machines (apply, query, snapshot, restore, a factory or a codec)")
+                .rejecting(node::isRunningHere, "code on this member's consensus loop");
+        this.snapshotsGuard = guard.rejecting(
+                snapshots::isRunningHere, "a snapshot view or the events of a compaction on this member");
     }
 
     /**
@@ -44,8 +77,22 @@ public final class MemberLoops {
      * @param fail stops the member; called on the node's loop
      * @param readFailed receives a failed read and its retry
      */
-    public void attach(Consumer<Throwable> fail, BiConsumer<IOException, Runnable> readFailed, MemberLogger log) {
-        owner = new Owner(fail, readFailed, log);
+    public void attach(
+            MemberId member, Consumer<Throwable> fail, BiConsumer<IOException, Runnable> readFailed, MemberLogger log) {
+        owner = new Owner(member, fail, readFailed, log);
+        watched(callbacks, Work.DELIVERY);
+        if (withMachines) {
+            watched(machines, Work.MACHINES);
+        }
+    }
+
+    /** Has the loop report stalls. The snapshot loop is not watched, since long tasks are its purpose. */
+    private EventLoop watched(EventLoop loop, Work work) {
+        Owner attached = owner;
+        if (attached != null) {
+            loop.runsApplicationCode(new ApplicationLoop(attached.member(), work, this::warn));
+        }
+        return loop;
     }
 
     /** Stops the member because an internal task failed, such as on a broken invariant. */
@@ -58,9 +105,13 @@ public final class MemberLoops {
 
     /** Logs an exception from an application callback. The member is not affected. */
     public void callbackFailed(Throwable failure) {
-        Owner caller = owner;
-        if (caller != null) {
-            caller.log().log(Level.WARN, failure, "An application callback threw an exception.");
+        warn("An application callback threw an exception.", failure);
+    }
+
+    private void warn(String message, @Nullable Throwable cause) {
+        Owner attached = owner;
+        if (attached != null) {
+            attached.log().log(Level.WARN, cause, "{}", message);
         }
     }
 
@@ -91,5 +142,6 @@ public final class MemberLoops {
         snapshots.close();
         machines.close();
         callbacks.close();
+        notifier.close();
     }
 }

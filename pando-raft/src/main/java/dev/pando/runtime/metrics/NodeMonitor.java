@@ -44,7 +44,7 @@ public final class NodeMonitor {
                 resources.loops().node,
                 resources.store(),
                 resources.environment().transport());
-        this.events = new EventHistory(metrics::uptimeMs, resources.loops().callbacks);
+        this.events = new EventHistory(metrics::uptimeMs, resources.loops().notifier);
         this.recorder = EventRecorder.of(node.self().brief(), node.group());
         this.log = resources.log();
         this.writeTimes = new WriteLatencyTracker(resources.loops().writer, metrics.writes(), recorder);

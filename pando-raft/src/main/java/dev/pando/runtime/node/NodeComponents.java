@@ -138,7 +138,7 @@ public final class NodeComponents {
                 ? null
                 : new StateMachineRunner(node, resources, monitor, repairCoordinator, compactor, this::toClient);
         appends = new AppendRouter(node, sessions, memberSession, registry, machines);
-        statusPublisher = new StatusPublisher(node, this, loops.callbacks);
+        statusPublisher = new StatusPublisher(node, this, loops.notifier);
         snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
         packetRouter = new PacketRouter(node, resources, this);

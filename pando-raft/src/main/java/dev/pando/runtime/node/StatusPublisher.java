@@ -12,8 +12,8 @@ import dev.pando.core.Role;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.env.Notifier;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.StatusPackets;
@@ -24,24 +24,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the member's {@link Status}, its {@link Term} and its {@link Roster} (the cluster's members) to the
- * application. The node's event loop writes them, and any thread may read them. Subscribers are called on the callback
- * loop.
+ * application. The node's event loop writes them, and any thread may read them. The {@link Notifier} calls
+ * subscribers.
  */
 public final class StatusPublisher {
     private final NodeContext node;
     private final NodeComponents components;
-    private final EventLoop callbacks;
-    private final Watchers<Term> terms = new Watchers<>();
-    private final Watchers<Roster> rosters = new Watchers<>();
+    private final Notifier.Topic<Term> terms;
+    private final Notifier.Topic<Roster> rosters;
 
     private volatile Term term = new Term(0, Optional.empty());
     private volatile Roster roster = new Roster(0, List.of(), List.of());
@@ -59,11 +56,14 @@ public final class StatusPublisher {
             String obstacle,
             long waitingAppends) {}
 
-    StatusPublisher(NodeContext node, NodeComponents components, EventLoop callbacks) {
+    StatusPublisher(NodeContext node, NodeComponents components, Notifier notifier) {
         this.node = node;
         this.components = components;
-        this.callbacks = callbacks;
+        this.terms = notifier.newTopic(1);
+        this.rosters = notifier.newTopic(1);
         this.loopState = capture();
+        terms.publish(term);
+        rosters.publish(roster);
     }
 
     public Term term() {
@@ -119,11 +119,11 @@ public final class StatusPublisher {
     }
 
     public Member.Subscription onTerm(Consumer<Term> consumer) {
-        return terms.add(consumer, () -> term);
+        return terms.subscribe(consumer);
     }
 
     public Member.Subscription onRoster(Consumer<Roster> consumer) {
-        return rosters.add(consumer, () -> roster);
+        return rosters.subscribe(consumer);
     }
 
     /** Called on the node's event loop. */
@@ -264,25 +264,5 @@ public final class StatusPublisher {
                 .filter(server -> which.test(server.id()))
                 .map(server -> new Peer(server.id(), server.address()))
                 .toList();
-    }
-
-    private final class Watchers<T> {
-        private final List<Consumer<T>> consumers = new CopyOnWriteArrayList<>();
-
-        Member.Subscription add(Consumer<T> consumer, Supplier<T> present) {
-            callbacks.execute(() -> {
-                consumers.add(consumer);
-                consumer.accept(present.get());
-            });
-            return () -> callbacks.execute(() -> consumers.remove(consumer));
-        }
-
-        void publish(T value) {
-            consumers.forEach(consumer -> callbacks.execute(() -> {
-                if (consumers.contains(consumer)) {
-                    consumer.accept(value);
-                }
-            }));
-        }
     }
 }

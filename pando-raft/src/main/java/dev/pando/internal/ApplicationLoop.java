@@ -1,0 +1,28 @@
+package dev.pando.internal;
+
+import dev.pando.core.membership.MemberId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes a member's event loop that runs application code. A client uses it to detect a call that would block the
+ * very member that has to respond.
+ *
+ * @param stalls receives the tasks that hold the loop for seconds
+ */
+public record ApplicationLoop(MemberId member, Work work, StallWatchdog.Reporter stalls) {
+
+    public enum Work {
+        /** Completes futures, and feeds listeners and clients' tails. */
+        DELIVERY,
+        /** Runs the state machines. Its thread may also run the delivery loop's tasks. */
+        MACHINES,
+        /** Calls subscribers. */
+        NOTIFICATIONS
+    }
+
+    /** Returns whether the current thread belongs to the member's loop for this work. */
+    public static boolean isCurrentThread(@Nullable MemberId member, Work work) {
+        ApplicationLoop loop = ThreadEventLoop.applicationLoopOfCurrentThread();
+        return loop != null && loop.work == work && loop.member.equals(member);
+    }
+}
