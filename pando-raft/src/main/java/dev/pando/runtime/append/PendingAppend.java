@@ -2,8 +2,9 @@ package dev.pando.runtime.append;
 
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
+import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.GuardedFuture;
 import dev.pando.internal.InflightWindow;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
  * <p>However the append ends, it releases its bytes in {@link PendingBytesLimiter} exactly once, before the caller is
  * notified. A caller that appends again at once therefore finds the capacity free.
  */
-public abstract sealed class PendingAppend<T> extends CompletableFuture<T> implements InflightWindow.Item
+public abstract sealed class PendingAppend<T> extends GuardedFuture<T> implements InflightWindow.Item
         permits PendingPayload, PendingCommand {
     /** The append has no sequence number yet, and can be withdrawn without a trace. */
     private static final int QUEUED = 0;
@@ -42,6 +43,11 @@ public abstract sealed class PendingAppend<T> extends CompletableFuture<T> imple
     }
 
     abstract PendingBytesLimiter limiter();
+
+    @Override
+    protected final BlockingGuard guard() {
+        return limiter().guard();
+    }
 
     /** Returns the payload, until it is {@linkplain #releasePayload released}. */
     @Override

@@ -1,5 +1,6 @@
 package dev.pando.runtime.append;
 
+import dev.pando.internal.BlockingGuard;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -9,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class PendingBytesLimiter {
     private final long maxBytes;
+    private final BlockingGuard guard;
     private final AtomicLong bytes = new AtomicLong();
 
     /** The number of waiting callers. Written while holding this object's lock. */
@@ -17,7 +19,17 @@ public final class PendingBytesLimiter {
     private volatile boolean closed;
 
     public PendingBytesLimiter(long maxBytes) {
+        this(maxBytes, BlockingGuard.NONE);
+    }
+
+    /** @param guard guards the appends' futures, which have no field of their own for it */
+    public PendingBytesLimiter(long maxBytes, BlockingGuard guard) {
         this.maxBytes = maxBytes;
+        this.guard = guard;
+    }
+
+    BlockingGuard guard() {
+        return guard;
     }
 
     /** Reserves the bytes if they fit, or if the limiter is closed. */

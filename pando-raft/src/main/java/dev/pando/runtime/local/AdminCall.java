@@ -3,6 +3,7 @@ package dev.pando.runtime.local;
 import dev.pando.RaftException;
 import dev.pando.admin.AdminOperation;
 import dev.pando.admin.AdminRetryState;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
@@ -22,13 +23,19 @@ final class AdminCall {
     private final EventLoop callbacks;
     private final AdminRetryState retryState;
     private final long timeoutNanos;
-    private final CompletableFuture<Void> future = new CompletableFuture<>();
+    private final CompletableFuture<Void> future;
 
     /** Whether a request is being submitted. A rejection that arrives during submission means that nothing was sent. */
     private boolean isSubmitting;
 
     AdminCall(
-            NodeContext node, LeaderRequests requests, EventLoop callbacks, AdminOperation operation, long timeoutMs) {
+            NodeContext node,
+            LeaderRequests requests,
+            EventLoop callbacks,
+            AdminOperation operation,
+            long timeoutMs,
+            BlockingGuard guard) {
+        this.future = guard.newFuture();
         this.node = node;
         this.requests = requests;
         this.callbacks = callbacks;

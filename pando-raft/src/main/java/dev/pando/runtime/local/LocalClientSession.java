@@ -99,6 +99,7 @@ final class LocalClientSession implements ClientSession {
 
         @Override
         public R submit(C command) {
+            member.guard().check();
             return join(submitAsync(command));
         }
 

@@ -22,6 +22,7 @@ import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.append.PendingPayload;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.log.EntryPublisher;
 import dev.pando.runtime.node.NodeComponents;
@@ -48,6 +49,7 @@ public final class LocalLog implements Log {
     private final NodeComponents components;
     private final EntryDispatcher dispatcher;
     private final LogStore store;
+    private final MemberLoops loops;
     private final int maxEntryBytes;
     private final PendingBytesLimiter limiter;
     private final long appendTimeoutMs;
@@ -60,13 +62,14 @@ public final class LocalLog implements Log {
     /** The reason for closing. Written under the lock, before any call is rejected because of it. */
     private volatile @Nullable RaftException closed;
 
-    LocalLog(NodeContext node, NodeComponents components, LogStore store) {
+    LocalLog(NodeContext node, NodeComponents components, LogStore store, MemberLoops loops) {
+        this.loops = loops;
         this.node = node;
         this.components = components;
         this.dispatcher = components.dispatcher;
         this.store = store;
         this.maxEntryBytes = node.config().maxEntryBytes();
-        this.limiter = new PendingBytesLimiter(node.config().options().maxPendingBytes());
+        this.limiter = new PendingBytesLimiter(node.config().options().maxPendingBytes(), loops.guard);
         this.appendTimeoutMs = node.config().appendTimeoutMs();
     }
 
@@ -116,6 +119,7 @@ public final class LocalLog implements Log {
     }
 
     <R> R submit(PendingCommand<R> command, Duration timeout) {
+        loops.guard.check();
         check(command.payload());
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeout.toMillis());
         awaitCapacity(command.payload().length, deadlineNanos);
@@ -142,6 +146,7 @@ public final class LocalLog implements Log {
     }
 
     private List<Appended> appendAll(List<byte[]> payloads, long timeoutMs) {
+        loops.guard.check();
         checkNoStateMachines();
         payloads.forEach(this::check);
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
@@ -265,6 +270,7 @@ public final class LocalLog implements Log {
 
     @Override
     public void compact(long until, Iterable<byte[]> events) {
+        loops.snapshotsGuard.check();
         Futures.await(
                 compactAsync(until, events),
                 Long.MAX_VALUE,
@@ -282,7 +288,7 @@ public final class LocalLog implements Log {
         }
         Objects.requireNonNull(events);
         checkNoStateMachines();
-        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> done = loops.snapshotsGuard.newFuture();
         synchronized (lock) {
             RaftException reason = closed;
             if (reason != null) {
@@ -327,7 +333,7 @@ public final class LocalLog implements Log {
                             + fromIndex + " and " + bufferBytes + " bytes.");
         }
         FeedSource source = new FeedSource();
-        BufferedListener listener = new BufferedListener(bufferBytes, source);
+        BufferedListener listener = new BufferedListener(bufferBytes, source).guardedBy(loops.guard);
         source.feed = dispatcher.feed(fromIndex, Long.MAX_VALUE, new EntryDispatcher.Sink() {
             @Override
             public void accept(List<LogEntry> entries) {

@@ -56,6 +56,7 @@ final class LocalMachine<C, R> implements Machine<C, R> {
 
     @Override
     public R read(C query, Consistency consistency) {
+        sync.guard().check();
         CompletableFuture<R> result = readAsync(query, consistency);
         return Futures.await(
                 result,
@@ -76,7 +77,7 @@ final class LocalMachine<C, R> implements Machine<C, R> {
 
     @Override
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
-        CompletableFuture<R> result = new CompletableFuture<>();
+        CompletableFuture<R> result = sync.guard().newFuture();
         if (consistency == Consistency.LOCAL) {
             runner.reader().read(target.id(), query, 0, result);
             return result;

@@ -21,12 +21,14 @@ import dev.pando.Term;
 import dev.pando.admin.AdminOperation;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Futures;
 import dev.pando.internal.PendingCalls;
 import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.membership.MembershipLifecycle;
 import dev.pando.runtime.node.NodeComponents;
 import dev.pando.runtime.node.ProxiedAppend;
@@ -56,6 +58,7 @@ public final class LocalMember implements Member {
     private final Peer self;
     private final long timeoutMs;
     private final CompletableFuture<Void> closed;
+    private final MemberLoops loops;
     private final EventLoop callbacks;
     private final SessionProxy proxy;
     private final PendingCalls waiters = new PendingCalls();
@@ -64,9 +67,10 @@ public final class LocalMember implements Member {
     public LocalMember(RaftNode node, NodeResources resources, CompletableFuture<Void> closed) {
         this.node = node;
         this.components = node.components();
+        this.loops = resources.loops();
         this.callbacks = resources.loops().callbacks;
-        this.log = new LocalLog(node, components, resources.store());
-        this.sync = new LocalSync(node, components.requests, callbacks);
+        this.log = new LocalLog(node, components, resources.store(), loops);
+        this.sync = new LocalSync(node, components.requests, callbacks, loops.guard);
         this.proxy = new SessionProxy(
                 node, callbacks, resources.environment()::random, node.config().appendTimeoutMs());
         this.self = new Peer(node.self(), node.advertised());
@@ -118,6 +122,7 @@ public final class LocalMember implements Member {
 
     @Override
     public void skip(long index) {
+        loops.guard.check();
         Futures.await(
                 skipAsync(index),
                 2 * node.config().appendTimeoutMs(),
@@ -152,6 +157,7 @@ public final class LocalMember implements Member {
 
     @Override
     public void retire(String machine) {
+        loops.guard.check();
         awaitAdmin(retireAsync(machine), timeoutMs);
     }
 
@@ -176,7 +182,7 @@ public final class LocalMember implements Member {
 
     @Override
     public CompletableFuture<Status> clusterStatus() {
-        CompletableFuture<Status> future = new CompletableFuture<>();
+        CompletableFuture<Status> future = loops.guard.newFuture();
         node.loop().execute(() -> {
             Packet.Status request = new Packet.Status(node.nextRequestId(), false);
             components.requests.handle(request, response -> {
@@ -195,12 +201,22 @@ public final class LocalMember implements Member {
         waiters.add(
                 opened,
                 () -> opened.completeExceptionally(new ClosedException("The member is closed. Use another member.")));
-        return opened.thenApply(index -> new LocalClientSession(this, session, index));
+        return loops.guard.wrap(opened).thenApply(index -> new LocalClientSession(this, session, index));
     }
 
     @Override
     public ClientSession clientSession(String id) {
         return LocalClientSession.parse(this, id);
+    }
+
+    BlockingGuard guard() {
+        return loops.guard;
+    }
+
+    private void checkMayAwaitStop() {
+        if (!closed.isDone()) {
+            loops.snapshotsGuard.check();
+        }
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
@@ -227,7 +243,7 @@ public final class LocalMember implements Member {
                         "The member was closed before the request completed. It may have taken effect or"
                                 + " may still do so, at most once. Send the same request to another member.")));
         proxy.begin(append);
-        return outcomes;
+        return loops.guard.wrap(outcomes);
     }
 
     @Override
@@ -247,15 +263,17 @@ public final class LocalMember implements Member {
 
     @Override
     public void leave() {
+        checkMayAwaitStop();
         await(
                 leaveAsync(),
                 2 * timeoutMs,
                 "Leaving the cluster timed out; the member may or may not still belong to it. Call leave() again.");
+        loops.notifier.awaitLastNotifications();
     }
 
     @Override
     public CompletableFuture<Void> leaveAsync() {
-        CompletableFuture<Void> left = new CompletableFuture<>();
+        CompletableFuture<Void> left = loops.snapshotsGuard.newFuture();
         node.loop().execute(() -> {
             components.lifecycle.leave().whenComplete((done, failure) -> {
                 if (failure != null) {
@@ -280,6 +298,7 @@ public final class LocalMember implements Member {
 
     @Override
     public void remove(MemberId member) {
+        loops.guard.check();
         awaitAdmin(removeAsync(member), timeoutMs);
     }
 
@@ -295,6 +314,7 @@ public final class LocalMember implements Member {
 
     @Override
     public void reconfigure(Reconfiguration wanted) {
+        loops.guard.check();
         awaitAdmin(reconfigureAsync(wanted), timeoutMs);
     }
 
@@ -305,11 +325,13 @@ public final class LocalMember implements Member {
 
     @Override
     public void transferLeadership() {
+        loops.guard.check();
         awaitAdmin(transferLeadershipAsync(), transferTimeoutMs());
     }
 
     @Override
     public void transferLeadership(MemberId target) {
+        loops.guard.check();
         awaitAdmin(transferLeadershipAsync(target), transferTimeoutMs());
     }
 
@@ -328,7 +350,7 @@ public final class LocalMember implements Member {
     }
 
     private CompletableFuture<Void> runAdmin(AdminOperation operation, long limitMs) {
-        AdminCall call = new AdminCall(node, components.requests, callbacks, operation, limitMs);
+        AdminCall call = new AdminCall(node, components.requests, callbacks, operation, limitMs, loops.guard);
         CompletableFuture<Void> response = call.begin();
         waiters.add(response, () -> call.memberStopped(stopCause()));
         return response;
@@ -355,6 +377,7 @@ public final class LocalMember implements Member {
 
     @Override
     public void close() {
+        checkMayAwaitStop();
         if (node.config().options().isEphemeral() && !closed.isDone()) {
             tryToLeave();
         }
@@ -363,6 +386,7 @@ public final class LocalMember implements Member {
                 closed.handle((done, cause) -> null),
                 timeoutMs,
                 "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background.");
+        loops.notifier.awaitLastNotifications();
     }
 
     /** Stops the member without leaving the cluster or transferring leadership. */

@@ -6,6 +6,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.Sync;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Futures;
 import dev.pando.runtime.context.LeaderRequests;
@@ -31,6 +32,7 @@ public final class LocalSync implements Sync {
     private final NodeContext node;
     private final LeaderRequests requests;
     private final EventLoop callbacks;
+    private final BlockingGuard guard;
     private final long timeoutMs;
     private final Object lock = new Object();
 
@@ -46,11 +48,16 @@ public final class LocalSync implements Sync {
 
     private @Nullable RaftException closed;
 
-    LocalSync(NodeContext node, LeaderRequests requests, EventLoop callbacks) {
+    LocalSync(NodeContext node, LeaderRequests requests, EventLoop callbacks, BlockingGuard guard) {
+        this.guard = guard;
         this.node = node;
         this.requests = requests;
         this.callbacks = callbacks;
         this.timeoutMs = node.config().appendTimeoutMs();
+    }
+
+    BlockingGuard guard() {
+        return guard;
     }
 
     @Override
@@ -67,6 +74,7 @@ public final class LocalSync implements Sync {
 
     @Override
     public long barrier() {
+        guard.check();
         CompletableFuture<Long> barrier = barrierAsync();
         return Futures.await(
                 barrier,
@@ -91,7 +99,7 @@ public final class LocalSync implements Sync {
 
     /** @param leaseSuffices whether the leader may respond from its lease */
     CompletableFuture<Long> barrierAsync(boolean leaseSuffices) {
-        CompletableFuture<Long> barrier = new CompletableFuture<>();
+        CompletableFuture<Long> barrier = guard.newFuture();
         boolean isFirst;
         synchronized (lock) {
             if (closed != null) {
@@ -154,6 +162,9 @@ public final class LocalSync implements Sync {
 
     @Override
     public void await(long index, Duration timeout) {
+        if (acked() < index) {
+            guard.check();
+        }
         CompletableFuture<Void> reached = awaitAsync(index);
         Futures.await(
                 reached,
@@ -175,12 +186,12 @@ public final class LocalSync implements Sync {
     public CompletableFuture<Void> awaitAsync(long index) {
         synchronized (lock) {
             if (acked >= index) {
-                return CompletableFuture.completedFuture(null);
+                return guard.wrap(CompletableFuture.completedFuture(null));
             }
             if (closed != null) {
                 return CompletableFuture.failedFuture(new ClosedException("The member has stopped.", closed));
             }
-            CompletableFuture<Void> future = new CompletableFuture<>();
+            CompletableFuture<Void> future = guard.newFuture();
             awaiting.computeIfAbsent(index, i -> new ArrayList<>()).add(future);
             future.whenComplete((done, failure) -> forget(index, future));
             return future;
