@@ -1,5 +1,7 @@
 package dev.pando.client;
 
+import dev.pando.internal.StallWatchdog;
+import dev.pando.internal.TaskTracker;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -11,31 +13,49 @@ import org.jspecify.annotations.Nullable;
  * the network. Tasks submitted after it is closed run on the submitting thread.
  */
 final class CallbackThread implements Executor {
+    private final TaskTracker tasks = new TaskTracker();
     private final ThreadPoolExecutor executor;
 
-    /** Null before the first task. */
-    private volatile @Nullable Thread thread;
+    /** @param stalls receives the tasks that hold the thread for seconds */
+    CallbackThread(String name, StallWatchdog.Reporter stalls) {
+        executor =
+                new ThreadPoolExecutor(
+                        1,
+                        1,
+                        0,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        task -> newThread(task, name, stalls),
+                        (task, closed) -> task.run()) {
+                    @Override
+                    protected void beforeExecute(Thread thread, Runnable task) {
+                        tasks.begin();
+                    }
 
-    CallbackThread(String name) {
-        executor = new ThreadPoolExecutor(
-                1,
-                1,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> newThread(task, name),
-                (task, closed) -> task.run());
+                    @Override
+                    protected void afterExecute(Runnable task, @Nullable Throwable failure) {
+                        tasks.end();
+                    }
+
+                    @Override
+                    protected void terminated() {
+                        StallWatchdog.SHARED.unwatch(tasks);
+                    }
+                };
     }
 
-    private Thread newThread(Runnable task, String name) {
-        Thread created = new Thread(task, name);
+    private Thread newThread(Runnable worker, String name, StallWatchdog.Reporter stalls) {
+        Runnable watched = () -> {
+            StallWatchdog.SHARED.watch(tasks, stalls);
+            worker.run();
+        };
+        Thread created = new Thread(watched, name);
         created.setDaemon(true);
-        thread = created;
         return created;
     }
 
     boolean isCurrentThread() {
-        return Thread.currentThread() == thread;
+        return tasks.isRunningHere();
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.LeaveRequest;
 import dev.pando.client.request.PendingRequests;
 import dev.pando.client.tail.TailStream;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.PendingCalls;
@@ -64,6 +65,8 @@ final class ClientEngine implements FailoverConnection.Owner {
     private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
     private final PendingCalls calls = new PendingCalls();
     private final Set<TailStream> tails = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable MemberId member;
 
     /** Set by the loop before it fails the pending calls. A thread that submits a call later fails that call itself. */
     private volatile @Nullable ClosedException closed;
@@ -147,6 +150,12 @@ final class ClientEngine implements FailoverConnection.Owner {
         return call(result -> requests.query(machine, query, consistency, timeoutNanos, result));
     }
 
+    /** Returns the member that the client is, or was last, connected to. */
+    @Nullable
+    MemberId member() {
+        return member;
+    }
+
     /** Returns why pending commands are stalled, for error messages; empty if unknown. */
     String whyHalted() {
         return appender.whyHalted();
@@ -205,6 +214,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public void onConnected() {
+        member = Objects.requireNonNull(connection.peer()).id();
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
             connecting = null;

@@ -71,6 +71,7 @@ public final class RemoteClient implements PandoClient {
     private final CallbackThread callbacks;
     private final ClientAppendLimiter limiter = new ClientAppendLimiter(MAX_PENDING, MAX_PENDING_BYTES);
     private final ClientEngine engine;
+    private final ClientGuards guards;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** Taken from the first member's handshake; all members have the same value. */
@@ -81,9 +82,10 @@ public final class RemoteClient implements PandoClient {
         this.addresses = addresses;
         String name = "pando-client-" + CLIENT_COUNT.incrementAndGet();
         this.loop = new ThreadEventLoop(name, RemoteClient::newDaemonThread, this::onLoopFailure);
-        this.callbacks = new CallbackThread(name + "-callbacks");
+        this.callbacks = new CallbackThread(name + "-callbacks", LOG::warn);
         this.engine =
                 new ClientEngine(loop, transport, random, callbacks, addresses, limiter, ClientEngine.SESSION_TTL_MS);
+        this.guards = new ClientGuards(loop, callbacks, engine::member);
     }
 
     /** Creates a daemon thread, so that an unclosed client does not keep the JVM alive. */
@@ -126,7 +128,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Appended> appendAsync(byte[] payload) {
-        ClientAppend append = ClientAppend.shared(payload);
+        ClientAppend append = ClientAppend.shared(payload, guards.futures);
         try {
             acquireCapacity(append, Long.MAX_VALUE);
         } catch (RaftException rejected) {
@@ -173,6 +175,7 @@ public final class RemoteClient implements PandoClient {
 
     /** Submits a command and waits for its encoded {@code CommandOutcome}. */
     byte[] submit(int machine, byte[] command, long timeoutNanos) {
+        guards.machineCalls.check();
         ClientCommand pending = new ClientCommand(machine, command, true);
         return submit(pending, pending.outcome(), timeoutNanos);
     }
@@ -204,6 +207,7 @@ public final class RemoteClient implements PandoClient {
 
     /** Queries a state machine and waits for the encoded result. */
     byte[] read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
+        guards.machineCalls.check();
         checkOpen();
         CompletableFuture<byte[]> result = engine.query(machine, query, consistency, REQUEST_TIMEOUT_NANOS);
         try {
@@ -220,6 +224,10 @@ public final class RemoteClient implements PandoClient {
                 : engine.query(machine, query, consistency, Long.MAX_VALUE);
     }
 
+    ClientGuards guards() {
+        return guards;
+    }
+
     Executor callbacks() {
         return callbacks;
     }
@@ -230,7 +238,7 @@ public final class RemoteClient implements PandoClient {
             throw new IllegalArgumentException("The start index must be at least 1, not " + fromIndex + ".");
         }
         checkOpen();
-        return engine.tail(fromIndex, follow);
+        return engine.tail(fromIndex, follow).guardedBy(guards.tails);
     }
 
     @Override
@@ -241,6 +249,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public Backup backup(OutputStream out) throws IOException {
+        guards.tails.check();
         ClusterId cluster = status().cluster();
         long last = await(engine.readIndex(STATUS_TIMEOUT_NANOS), "the commit index");
         BackupWriter writer = new BackupWriter(out, cluster);
@@ -270,7 +279,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void remove(MemberId member) {
-        awaitAdminOperation(removeAsync(member));
+        awaitAdminOperation(AdminOperation.removal(Objects.requireNonNull(member)));
     }
 
     @Override
@@ -281,7 +290,8 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void skip(long index) {
-        awaitAdminOperation(skipAsync(index));
+        guards.machineCalls.check();
+        awaitAdminOperation(AdminOperation.skip(index));
     }
 
     @Override
@@ -291,7 +301,8 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void retire(String machine) {
-        awaitAdminOperation(retireAsync(machine));
+        guards.machineCalls.check();
+        awaitAdminOperation(AdminOperation.retirement(machine));
     }
 
     @Override
@@ -301,7 +312,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void reconfigure(Reconfiguration wanted) {
-        awaitAdminOperation(reconfigureAsync(wanted));
+        awaitAdminOperation(AdminOperation.reconfiguration(Objects.requireNonNull(wanted)));
     }
 
     @Override
@@ -312,12 +323,12 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void transferLeadership() {
-        awaitAdminOperation(transferLeadershipAsync());
+        awaitAdminOperation(AdminOperation.transfer(null));
     }
 
     @Override
     public void transferLeadership(MemberId target) {
-        awaitAdminOperation(transferLeadershipAsync(target));
+        awaitAdminOperation(AdminOperation.transfer(Objects.requireNonNull(target)));
     }
 
     @Override
@@ -333,7 +344,7 @@ public final class RemoteClient implements PandoClient {
 
     /** Starts an admin operation. The future completes on the callback thread, because the loop must never block. */
     private CompletableFuture<Void> runAdmin(AdminOperation operation) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
+        CompletableFuture<Void> result = guards.futures.newFuture();
         CompletableFuture<?> unused = engine.runAdmin(operation)
                 .whenCompleteAsync(
                         (done, failure) -> {
@@ -347,9 +358,10 @@ public final class RemoteClient implements PandoClient {
         return result;
     }
 
-    private static void awaitAdminOperation(CompletableFuture<Void> result) {
+    /** Waits for the engine's own future, so that the call also works on the callback thread. */
+    private void awaitAdminOperation(AdminOperation operation) {
         await(
-                result,
+                engine.runAdmin(operation),
                 e -> new OutcomeUnknownException(
                         "The thread was interrupted while waiting for the response. The operation may have taken effect"
                                 + " or still may.",

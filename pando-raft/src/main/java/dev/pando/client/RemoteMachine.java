@@ -3,6 +3,7 @@ package dev.pando.client;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.CommandOutcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +44,7 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
     public CompletableFuture<R> submitAsync(C command) {
         CompletableFuture<byte[]> outcome =
                 client.submitAsync(type.id(), type.commands().encode(command));
-        return decoded(outcome, bytes -> result(type, bytes), Runnable::run);
+        return decoded(outcome, bytes -> result(type, bytes), Runnable::run, client.guards().machineFutures);
     }
 
     @Override
@@ -61,12 +62,17 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
         CompletableFuture<byte[]> encoded =
                 client.readAsync(type, type.commands().encode(query), consistency);
-        return decoded(encoded, type.results()::decode, client.callbacks());
+        return decoded(encoded, type.results()::decode, client.callbacks(), client.guards().machineFutures);
     }
 
     /** Decodes a command's result, or throws the command's rejection. */
     static <R> R result(MachineType<?, R> type, byte[] outcome) {
         return CommandOutcome.decode(outcome, type.results()).get();
+    }
+
+    static <R> CompletableFuture<R> decoded(
+            CompletableFuture<byte[]> encoded, Function<byte[], R> decoder, Executor executor) {
+        return decoded(encoded, decoder, executor, BlockingGuard.NONE);
     }
 
     /**
@@ -75,8 +81,8 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
      * @param executor decodes the result and completes the future
      */
     static <R> CompletableFuture<R> decoded(
-            CompletableFuture<byte[]> encoded, Function<byte[], R> decoder, Executor executor) {
-        CompletableFuture<R> result = new CompletableFuture<>();
+            CompletableFuture<byte[]> encoded, Function<byte[], R> decoder, Executor executor, BlockingGuard guard) {
+        CompletableFuture<R> result = guard.newFuture();
         CompletableFuture<?> unused = encoded.whenCompleteAsync(
                 (bytes, failure) -> {
                     if (failure != null) {

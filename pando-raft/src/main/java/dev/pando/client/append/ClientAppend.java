@@ -3,6 +3,7 @@ package dev.pando.client.append;
 import dev.pando.Appended;
 import dev.pando.EntryTooLargeException;
 import dev.pando.RaftException;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.InflightWindow;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,14 +26,23 @@ public class ClientAppend implements InflightWindow.Item {
     }
 
     ClientAppend(byte[] payload, boolean isPrivate) {
+        this(payload, isPrivate, new CompletableFuture<>());
+    }
+
+    private ClientAppend(byte[] payload, boolean isPrivate, CompletableFuture<Appended> result) {
         this.payload = payload;
-        this.result = new CompletableFuture<>();
+        this.result = result;
         this.isPrivate = isPrivate;
     }
 
     /** Creates an append whose future is exposed to the caller, who may attach actions to it or complete it. */
     public static ClientAppend shared(byte[] payload) {
         return new ClientAppend(payload, false);
+    }
+
+    /** Like {@link #shared(byte[])}, with a guard against waiting for the future on the wrong thread. */
+    public static ClientAppend shared(byte[] payload, BlockingGuard guard) {
+        return new ClientAppend(payload, false, guard.newFuture());
     }
 
     /** Creates an append for a blocking call, whose future is only waited for. */
