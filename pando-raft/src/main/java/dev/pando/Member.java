@@ -6,7 +6,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A cluster member running in this process. All methods are thread-safe. */
+/**
+ * A cluster member running in this process. All methods are thread-safe.
+ *
+ * <p>Continuations of the member's futures and its state machines run on threads that the member needs. There, a
+ * blocking method of this member or its handles, including {@link #close}, throws {@link IllegalStateException} before
+ * it has any effect. So do {@code join} and {@code get} on an incomplete future of the member, or on one derived from
+ * it; the operation itself continues. Subscribers may block: see {@link #onTerm}.
+ */
 public interface Member extends AutoCloseable {
 
     /** Returns this member's id and address. */
@@ -99,17 +106,22 @@ public interface Member extends AutoCloseable {
     CompletableFuture<Status> clusterStatus();
 
     /**
-     * Calls the consumer with the current term and leader, and then on each change, on one of this member's threads.
+     * Calls the consumer with the current term and leader, and then on each change.
+     *
+     * <p>One thread calls all of this member's subscribers, in order, and does nothing else. A subscriber may therefore
+     * call blocking methods, including {@link #close} and {@link #leave}; it delays only the other subscribers. What it
+     * throws is logged. A subscriber that is 1,024 notifications behind loses its oldest ones. {@code close} and
+     * {@code leave} wait up to a second for the last notifications; {@link #closed} does not.
      */
     Subscription onTerm(Consumer<Term> consumer);
 
-    /** Calls the consumer with the current roster, and then on each change, on one of this member's threads. */
+    /** Calls the consumer with the current roster, and then on each change. See {@link #onTerm}. */
     Subscription onRoster(Consumer<Roster> consumer);
 
     /**
      * Calls the consumer for each cluster event that this member observes: elections, leader and membership changes,
-     * unresponsive members, snapshots and disk problems. Events are delivered one at a time on one of this member's
-     * threads, starting with those in {@link Status#events}.
+     * unresponsive members, snapshots and disk problems. It starts with the events in {@link Status#events}. See
+     * {@link #onTerm}.
      */
     Subscription onEvent(Consumer<MemberEvent> consumer);
 

@@ -15,6 +15,11 @@ import java.util.concurrent.CompletableFuture;
  * member when its connection is lost, and uses a session so that each payload takes effect once, however often it is
  * retried. All methods are thread-safe.
  *
+ * <p>One thread runs the continuations of the client's futures. They may call blocking methods, which delays the other
+ * continuations, but {@code join} and {@code get} on an incomplete future of the client throw
+ * {@link IllegalStateException} there. So does a call that blocks the thread that the connected member, if it is in
+ * this process, needs to respond.
+ *
  * <p>The session expires after 15 minutes of inactivity, measured in replicated time, which does not advance while
  * nothing is appended. An open client that can reach the cluster keeps its session alive by appending a small entry
  * after every five idle minutes. A client whose session has expired continues in a new one.

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * <p>One member thread calls all methods, one at a time, so no locking is needed. Only a {@link View} is written by
  * another thread, concurrently with later calls. Slow methods delay the member's other state machines, but not
- * elections or replication.
+ * elections or replication. A blocking call on the member throws {@link IllegalStateException} in these methods.
  *
  * @param <C> the type of commands and queries
  * @param <R> the type of their results
