@@ -15,6 +15,7 @@ import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.LeaveRequest;
 import dev.pando.client.request.PendingRequests;
 import dev.pando.client.tail.TailStream;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.PendingCalls;
@@ -71,6 +72,8 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     /** Completes when the loop is closed. */
     private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<@Nullable Void>();
+
+    private volatile @Nullable MemberId member;
 
     /** Set by the loop before it fails the pending calls. A thread that submits a call later fails that call itself. */
     private volatile @Nullable ClosedException closed;
@@ -154,6 +157,12 @@ final class ClientEngine implements FailoverConnection.Owner {
         return call(result -> requests.query(machine, query, consistency, timeoutNanos, result));
     }
 
+    /** Returns the member that the client is, or was last, connected to. */
+    @Nullable
+    MemberId member() {
+        return member;
+    }
+
     /** Returns why pending commands are stalled, for error messages; empty if unknown. */
     String whyHalted() {
         return appender.whyHalted();
@@ -216,6 +225,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public void onConnected() {
+        member = Objects.requireNonNull(connection.peer()).id();
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
             connecting = null;

@@ -3,6 +3,7 @@ package dev.pando.client;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.QueryFailures;
 import dev.pando.internal.QueryOutcome;
@@ -46,7 +47,7 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
     public CompletableFuture<R> submitAsync(C command) {
         CompletableFuture<byte[]> outcome =
                 client.submitAsync(type, type.commands().encode(command));
-        return decoded(outcome, bytes -> result(type, bytes), Runnable::run);
+        return decoded(outcome, bytes -> result(type, bytes), Runnable::run, client.guards().machineFutures);
     }
 
     @Override
@@ -63,7 +64,7 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
     @Override
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
         return readAsync(
-                type, query, consistency, encoded -> client.readAsync(type, encoded, consistency), client.callbacks());
+                type, query, consistency, encoded -> client.readAsync(type, encoded, consistency), client.callbacks(), client.guards().machineFutures);
     }
 
     /**
@@ -76,7 +77,7 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
             C query,
             Consistency consistency,
             Function<byte[], CompletableFuture<QueryOutcome>> send,
-            Executor executor) {
+            Executor executor, BlockingGuard guard) {
         checkRead(query, consistency);
         byte[] encoded;
         try {
@@ -84,7 +85,7 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return decoded(send.apply(encoded), outcome -> outcome.get(type), executor);
+        return decoded(send.apply(encoded), outcome -> outcome.get(type), executor, guard);
     }
 
     private static void checkRead(Object query, Consistency consistency) {
@@ -105,14 +106,19 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
         return CommandOutcome.decode(outcome, type.results()).get();
     }
 
+    static <R> CompletableFuture<R> decoded(
+            CompletableFuture<byte[]> encoded, Function<byte[], R> decoder, Executor executor) {
+        return decoded(encoded, decoder, executor, BlockingGuard.NONE);
+    }
+
     /**
      * Returns a future of the decoded result. Cancelling it cancels {@code encoded}.
      *
      * @param executor decodes the result and completes the future
      */
     static <E, R> CompletableFuture<R> decoded(
-            CompletableFuture<E> encoded, Function<E, R> decoder, Executor executor) {
-        CompletableFuture<R> result = new CompletableFuture<>();
+            CompletableFuture<E> encoded, Function<E, R> decoder, Executor executor, BlockingGuard guard) {
+        CompletableFuture<R> result = guard.newFuture();
         CompletableFuture<?> unused = encoded.whenCompleteAsync(
                 (bytes, failure) -> {
                     if (failure != null) {

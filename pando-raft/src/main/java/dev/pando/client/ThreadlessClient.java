@@ -67,7 +67,7 @@ public final class ThreadlessClient {
                 query,
                 consistency,
                 bytes -> engine.query(type, bytes, consistency, Long.MAX_VALUE),
-                Runnable::run);
+                Runnable::run, BlockingGuard.NONE);
     }
 
     /**

@@ -57,6 +57,7 @@ final class LocalMachine<C, R> implements Machine<C, R> {
 
     @Override
     public R read(C query, Consistency consistency) {
+        sync.guard().check();
         CompletableFuture<R> result = readAsync(query, consistency);
         return Futures.await(
                 result,
@@ -79,7 +80,7 @@ final class LocalMachine<C, R> implements Machine<C, R> {
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
         Objects.requireNonNull(query, "The query must not be null.");
         Objects.requireNonNull(consistency, "The consistency must not be null.");
-        CompletableFuture<R> result = new CompletableFuture<>();
+        CompletableFuture<R> result = sync.guard().newFuture();
         if (consistency == Consistency.LOCAL) {
             runner.reader().read(target.id(), query, 0, result);
             return result;

@@ -159,7 +159,7 @@ public final class NodeComponents {
         appends = new AppendRouter(node, sessions, memberSession, validator, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         skips = new SkipHandler(node, machines, requests, memberSession);
-        statusPublisher = new StatusPublisher(node, this, loops.callbacks);
+        statusPublisher = new StatusPublisher(node, this, loops.notifier);
         snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
         packetRouter = new PacketRouter(node, resources, this);
