@@ -4,6 +4,7 @@ import dev.pando.backup.BackupReader;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
@@ -16,13 +17,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a member. Instances are immutable: each setter returns a modified copy. The defaults suit a
- * local network. A setter rejects an invalid value immediately, with a message that gives the reason.
+ * local network. A setter rejects an invalid value immediately, with a message that gives the reason. A
+ * timeout of a century or more, such as {@code ChronoUnit.FOREVER.getDuration()}, means no timeout.
  */
 public final class RaftOptions {
     static final RaftOptions DEFAULT = new RaftOptions(new Builder());
@@ -249,7 +253,7 @@ public final class RaftOptions {
      * before changing it; otherwise {@link Consistency#LEASE} reads may be stale until all members have the new value.
      */
     public RaftOptions electionTimeout(Duration timeout) {
-        long ms = timeout.toMillis();
+        long ms = TimeUnit.MILLISECONDS.convert(Objects.requireNonNull(timeout, "timeout"));
         require(ms >= 50 && ms <= 60_000, "The election timeout must be 50 ms to 1 min, but was " + ms + " ms.");
         return with(b -> b.electionTimeoutMs = (int) ms);
     }
@@ -264,7 +268,7 @@ public final class RaftOptions {
 
     /** Sets the timeout of {@link Log#append(byte[])} and {@link Sync#barrier()}. Default: 30 s. */
     public RaftOptions appendTimeout(Duration timeout) {
-        require(timeout.toMillis() >= 1, "The append timeout must be at least 1 ms.");
+        require(Timeouts.toMillis(timeout) >= 1, "The append timeout must be at least 1 ms.");
         return with(b -> b.appendTimeout = timeout);
     }
 
@@ -274,7 +278,7 @@ public final class RaftOptions {
      * timeout.
      */
     public RaftOptions joinTimeout(Duration timeout) {
-        require(timeout.toMillis() >= 1, "The join timeout must be at least 1 ms.");
+        require(Timeouts.toMillis(timeout) >= 1, "The join timeout must be at least 1 ms.");
         return with(b -> b.joinTimeout = timeout);
     }
 
@@ -346,7 +350,7 @@ public final class RaftOptions {
      * never removed. The time is at least ten election timeouts, and the timer restarts when the leader changes.
      */
     public RaftOptions removeSilentAfter(Duration silence) {
-        require(silence.toMillis() >= 1, "The timeout for removing unresponsive members must be at least 1 ms.");
+        require(Timeouts.toMillis(silence) >= 1, "The timeout for removing unresponsive members must be at least 1 ms.");
         return with(b -> b.removeSilentAfter = silence);
     }
 

@@ -4,7 +4,9 @@ import dev.pando.Member;
 import dev.pando.StartException;
 import dev.pando.transport.TlsOptions;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class HttpOptions {
     private static final int MIN_TOKEN_LENGTH = 16;
     private static final int MAX_TOKEN_LENGTH = 1_000;
+
+    /** A century. Stands for no timeout, and keeps deadlines in nanoseconds from overflowing. */
+    private static final long MAX_TIMEOUT_MS = TimeUnit.DAYS.toMillis(100 * 365);
 
     static final HttpOptions DEFAULT =
             new HttpOptions(null, null, null, null, 20_000, Duration.ofSeconds(30), Tuning.DEFAULTS);
@@ -112,14 +117,15 @@ public final class HttpOptions {
 
     /**
      * Sets the timeout for appends and for map reads and writes. When it expires, the client receives an "outcome
-     * unknown" error. Default: 30 s.
+     * unknown" error. Default: 30 s. A century or more means no timeout.
      */
     public HttpOptions timeout(Duration limit) {
-        if (limit.toMillis() < 1) {
-            throw new IllegalArgumentException(
-                    "The HTTP request timeout must be at least 1 ms, not " + limit.toMillis() + " ms.");
+        long ms = TimeUnit.MILLISECONDS.convert(Objects.requireNonNull(limit, "limit"));
+        if (ms < 1) {
+            throw new IllegalArgumentException("The HTTP request timeout must be at least 1 ms, not " + ms + " ms.");
         }
-        return new HttpOptions(token, tls, map, metrics, maxFollowers, limit, tuning);
+        Duration bounded = Duration.ofMillis(Math.min(ms, MAX_TIMEOUT_MS));
+        return new HttpOptions(token, tls, map, metrics, maxFollowers, bounded, tuning);
     }
 
     HttpOptions tuning(Tuning changed) {

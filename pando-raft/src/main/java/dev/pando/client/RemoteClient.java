@@ -25,6 +25,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.ThreadEventLoop;
+import dev.pando.internal.Timeouts;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
@@ -114,8 +115,7 @@ public final class RemoteClient implements PandoClient {
             KnownAddresses addresses, Duration timeout, Transport transport, RandomGenerator random) {
         RemoteClient client = new RemoteClient(addresses, transport, random);
         try {
-            client.maxEntryBytes = await(
-                            client.engine.connect(TimeUnit.NANOSECONDS.convert(timeout)), "a connection to a member")
+            client.maxEntryBytes = await(client.engine.connect(Timeouts.toNanos(timeout)), "a connection to a member")
                     .maxEntryBytes();
             return client;
         } catch (Throwable failure) {

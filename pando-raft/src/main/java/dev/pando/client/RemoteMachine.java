@@ -4,10 +4,10 @@ import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.Timeouts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** A {@link Machine} handle that accesses a cluster's state machine through a client. Thread-safe. */
@@ -32,7 +32,7 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
 
     @Override
     public R submit(C command, Duration timeout) {
-        return submit(command, TimeUnit.NANOSECONDS.convert(timeout));
+        return submit(command, Timeouts.toNanos(timeout));
     }
 
     private R submit(C command, long timeoutNanos) {

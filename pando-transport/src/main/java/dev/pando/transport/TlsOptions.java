@@ -43,7 +43,7 @@ public record TlsOptions(
         if (expectedName != null) {
             expectedName = new Address(expectedName, 0).host();
         }
-        if (checkInterval.toMillis() < 1 || checkInterval.compareTo(Duration.ofDays(1)) > 0) {
+        if (checkInterval.compareTo(Duration.ofMillis(1)) < 0 || checkInterval.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException("checkInterval must be 1 ms to 1 day, not " + checkInterval + ".");
         }
     }

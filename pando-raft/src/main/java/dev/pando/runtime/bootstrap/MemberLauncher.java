@@ -8,6 +8,7 @@ import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.backup.BackupReader;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.InMemoryDisk;
 import dev.pando.runtime.env.SystemEnvironment;
@@ -74,7 +75,7 @@ public final class MemberLauncher {
             first.addSuppressed(isTooNew ? corruption : e);
             throw first;
         }
-        long timeoutMs = options.joinTimeout().toMillis();
+        long timeoutMs = Timeouts.toMillis(options.joinTimeout());
         try {
             long steps;
             do {
@@ -174,7 +175,7 @@ public final class MemberLauncher {
 
     private static Member awaitReady(
             MemberBootstrap.Intent intent, RaftOptions options, MemberBootstrap.Started started) {
-        long timeoutMs = options.joinTimeout().toMillis();
+        long timeoutMs = Timeouts.toMillis(options.joinTimeout());
         Futures.await(
                 started.ready(),
                 timeoutMs,

@@ -2,6 +2,7 @@ package dev.pando.runtime.context;
 
 import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.env.Environment;
 import java.time.Duration;
 
@@ -53,17 +54,17 @@ public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel
     }
 
     public long appendTimeoutMs() {
-        return options.appendTimeout().toMillis();
+        return Timeouts.toMillis(options.appendTimeout());
     }
 
     public long joinTimeoutMs() {
-        return options.joinTimeout().toMillis();
+        return Timeouts.toMillis(options.joinTimeout());
     }
 
     /** How long a leader waits before it removes an unresponsive member; 0 for never. */
     public long removeUnresponsiveMs() {
         Duration after = options.removeSilentAfter();
-        return after == null ? 0 : Math.max(after.toMillis(), 10L * options.electionTimeoutMs());
+        return after == null ? 0 : Math.max(Timeouts.toMillis(after), 10L * options.electionTimeoutMs());
     }
 
     /** How fast stored data is scanned for corruption; 0 to disable scrubbing. */

@@ -39,7 +39,9 @@ final class AdminCall {
     /** May be called from any thread. */
     CompletableFuture<Void> begin() {
         node.loop().execute(() -> {
-            node.loop().schedule(timeoutNanos, this::timeOut);
+            EventLoop.Timer timer = node.loop().schedule(timeoutNanos, this::timeOut);
+            // A very long timeout would otherwise keep every completed call in memory.
+            CompletableFuture<Void> unused = future.whenComplete((done, failure) -> timer.cancel());
             submit();
         });
         return future;

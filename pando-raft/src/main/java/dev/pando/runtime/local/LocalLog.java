@@ -16,6 +16,7 @@ import dev.pando.Snapshot;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.append.PendingAppend;
 import dev.pando.runtime.append.PendingBytesLimiter;
 import dev.pando.runtime.append.PendingCommand;
@@ -97,7 +98,7 @@ public final class LocalLog implements Log {
 
     @Override
     public Appended append(byte[] payload, Duration timeout) {
-        return appendAll(List.of(payload), timeout.toMillis()).get(0);
+        return appendAll(List.of(payload), Timeouts.toMillis(timeout)).get(0);
     }
 
     @Override
@@ -117,7 +118,7 @@ public final class LocalLog implements Log {
 
     <R> R submit(PendingCommand<R> command, Duration timeout) {
         check(command.payload());
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeout.toMillis());
+        long deadlineNanos = System.nanoTime() + Timeouts.toNanos(timeout);
         awaitCapacity(command.payload().length, deadlineNanos);
         enqueue(command);
         try {

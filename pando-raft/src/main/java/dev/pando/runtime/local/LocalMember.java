@@ -24,6 +24,7 @@ import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Futures;
 import dev.pando.internal.PendingCalls;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -190,8 +191,9 @@ public final class LocalMember implements Member {
 
     @Override
     public CompletableFuture<ClientSession> openClientSession(Duration timeToLive) {
+        long ttlMs = Timeouts.toMillis(Objects.requireNonNull(timeToLive, "timeToLive"));
         long session = proxy.newSessionId();
-        CompletableFuture<Long> opened = proxy.open(session, timeToLive.toMillis());
+        CompletableFuture<Long> opened = proxy.open(session, ttlMs);
         waiters.add(
                 opened,
                 () -> opened.completeExceptionally(new ClosedException("The member is closed. Use another member.")));

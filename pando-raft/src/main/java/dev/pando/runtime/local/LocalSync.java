@@ -8,6 +8,7 @@ import dev.pando.RaftException;
 import dev.pando.Sync;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
@@ -154,10 +155,11 @@ public final class LocalSync implements Sync {
 
     @Override
     public void await(long index, Duration timeout) {
+        long limitMs = Timeouts.toMillis(timeout);
         CompletableFuture<Void> reached = awaitAsync(index);
         Futures.await(
                 reached,
-                timeout.toMillis(),
+                limitMs,
                 () -> {
                     reached.cancel(false);
                     return new NotDoneException("Index " + index

@@ -220,7 +220,7 @@ public final class TcpOptions {
         }
 
         private static Duration checkDuration(String name, Duration value) {
-            boolean isInRange = value.toMillis() >= 1 && value.compareTo(Duration.ofDays(1)) <= 0;
+            boolean isInRange = value.compareTo(Duration.ofMillis(1)) >= 0 && value.compareTo(Duration.ofDays(1)) <= 0;
             require(isInRange, name + " must be 1 ms to 1 day, not " + value + ".");
             return value;
         }
