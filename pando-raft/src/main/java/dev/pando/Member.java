@@ -12,7 +12,7 @@ public interface Member extends AutoCloseable {
     /** Returns this member's id and address. */
     Peer self();
 
-    /** Returns the current term and its leader, as known to this member. */
+    /** Returns the current term and its leader, as known to this member. A stopped member knows no leader. */
     Term term();
 
     /** Returns the latest cluster membership known to this member, which may not be committed yet. */
@@ -89,7 +89,10 @@ public interface Member extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement retireAsync().");
     }
 
-    /** Returns the status of this member and what it knows of the others. This call is cheap and sends no request. */
+    /**
+     * Returns the status of this member and what it knows of the others. This call is cheap and sends no request. A
+     * stopped member reports no leader, and its {@link Status#obstacle} says why it stopped.
+     */
     Status status();
 
     /**
@@ -231,6 +234,9 @@ public interface Member extends AutoCloseable {
      * Returns a future that completes when this member has stopped. It completes normally after {@link #close} or
      * {@link #leave}. Otherwise it fails with the cause: {@link RemovedException} if the member was removed,
      * {@link StorageFailedException} if its disk failed, or any other error that stopped it.
+     *
+     * <p>All callers share the future, so {@code complete} and {@code cancel} do nothing and return false, and
+     * {@code orTimeout} and {@code completeOnTimeout} return a copy.
      */
     CompletableFuture<Void> closed();
 

@@ -6,6 +6,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.StaleRosterException;
+import dev.pando.internal.Failures;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -108,11 +109,13 @@ public final class AdminRetryState {
         Throwable why = cause == null ? new ClosedException(subject + " is closed.") : cause;
         return isAwaitingResponse || mayHaveStarted
                 ? new OutcomeUnknownException(
-                        operation.failurePrefix() + " as far as is known. " + subject
-                                + " stopped before a response arrived."
-                                + " The operation may have taken effect or still may.",
+                        Failures.withStopCause(
+                                operation.failurePrefix() + " as far as is known. " + subject
+                                        + " stopped before a response arrived."
+                                        + " The operation may have taken effect or still may.",
+                                why),
                         why)
-                : new ClosedException(operation.failurePrefix() + ", and will not be. " + subject + " is closed.", why);
+                : Failures.closed(operation.failurePrefix() + ", and will not be. " + subject + " is closed.", why);
     }
 
     private OutcomeUnknownException outcomeUnknown(String why) {

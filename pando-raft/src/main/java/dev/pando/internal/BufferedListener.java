@@ -96,7 +96,7 @@ public final class BufferedListener implements Listener {
         } else if (cause instanceof CompactedException compacted) {
             fail(() -> new CompactedException(String.valueOf(compacted.getMessage()), compacted.snapshotIndex()));
         } else {
-            fail(() -> new ClosedException("The listener's member has stopped.", cause));
+            fail(() -> Failures.closed("The listener's member has stopped.", cause));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.internal.InflightWindow;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
@@ -284,8 +285,10 @@ public final class MemberSession {
     public void close(RaftException cause) {
         closeCause = cause;
         List<Runnable> completions = failInFlight(() -> new OutcomeUnknownException(
-                "The append was sent, and the member stopped before the outcome was known. It may still be"
-                        + " committed, so a retry may duplicate it.",
+                Failures.withStopCause(
+                        "The append was sent, and the member stopped before the outcome was known. It may still be"
+                                + " committed, so a retry may duplicate it.",
+                        cause),
                 cause));
         completions.addAll(failures(unsent, cause));
         unsent.clear();

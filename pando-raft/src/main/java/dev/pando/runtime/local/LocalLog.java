@@ -15,6 +15,7 @@ import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.BufferedListener;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
 import dev.pando.internal.Timeouts;
 import dev.pando.runtime.append.PendingAppend;
@@ -257,7 +258,7 @@ public final class LocalLog implements Log {
         List<PendingAppend<?>> unsent = components.memberSession.batcher().close();
         dispatcher
                 .loop()
-                .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
+                .execute(() -> compacting.forEach(done -> done.completeExceptionally(Failures.closed(
                         "The member stopped during log compaction. The previous snapshot may still be in effect."
                                 + " After a restart, check the snapshot's index and compact again if needed.",
                         reason))));

@@ -1,7 +1,6 @@
 package dev.pando.runtime.local;
 
 import dev.pando.ClientSession;
-import dev.pando.ClosedException;
 import dev.pando.EntryTooLargeException;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Log;
@@ -22,6 +21,7 @@ import dev.pando.admin.AdminOperation;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
 import dev.pando.internal.PendingCalls;
 import dev.pando.internal.Timeouts;
@@ -72,8 +72,8 @@ public final class LocalMember implements Member {
                 node, callbacks, resources.environment()::random, node.config().appendTimeoutMs());
         this.self = new Peer(node.self(), node.advertised());
         this.timeoutMs = node.config().joinTimeoutMs();
-        this.closed = closed.copy(); // a copy, so that a caller who completes it does not affect the member
-        CompletableFuture<?> unused = closed.whenComplete((ended, cause) -> waiters.failAll());
+        this.closed = ReadOnlyFuture.of(closed);
+        CompletableFuture<?> unused = this.closed.whenComplete((ended, cause) -> waiters.failAll());
     }
 
     /** Fails pending and future appends and barriers. Called on the node's event loop when the node has stopped. */
@@ -196,7 +196,7 @@ public final class LocalMember implements Member {
         CompletableFuture<Long> opened = proxy.open(session, ttlMs);
         waiters.add(
                 opened,
-                () -> opened.completeExceptionally(new ClosedException("The member is closed. Use another member.")));
+                () -> opened.completeExceptionally(Failures.closed("The member is closed. Use another member.", stopCause())));
         return opened.thenApply(index -> new LocalClientSession(this, session, index));
     }
 
@@ -225,9 +225,10 @@ public final class LocalMember implements Member {
         }
         waiters.add(
                 outcomes,
-                () -> outcomes.completeExceptionally(new OutcomeUnknownException(
+                () -> outcomes.completeExceptionally(new OutcomeUnknownException(Failures.withStopCause(
                         "The member was closed before the request completed. It may have taken effect or"
-                                + " may still do so, at most once. Send the same request to another member.")));
+                                + " may still do so, at most once. Send the same request to another member.",
+                        stopCause()))));
         proxy.begin(append);
         return outcomes;
     }
@@ -272,9 +273,12 @@ public final class LocalMember implements Member {
                 left.complete(null);
             } else if (lifecycle.hasAskedToLeave()) {
                 left.completeExceptionally(new OutcomeUnknownException(
-                        "The member was closed while leaving; it may or may not still belong to the cluster.", cause));
+                        Failures.withStopCause(
+                                "The member was closed while leaving; it may or may not still belong to the cluster.",
+                                cause),
+                        cause));
             } else {
-                left.completeExceptionally(new ClosedException("The member is closed: it did not leave.", cause));
+                left.completeExceptionally(Failures.closed("The member is closed: it did not leave.", cause));
             }
         });
         return left;

@@ -1,12 +1,12 @@
 package dev.pando.runtime.local;
 
-import dev.pando.ClosedException;
 import dev.pando.InterruptedOperationException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.Sync;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
 import dev.pando.internal.Timeouts;
 import dev.pando.runtime.context.LeaderRequests;
@@ -96,7 +96,7 @@ public final class LocalSync implements Sync {
         boolean isFirst;
         synchronized (lock) {
             if (closed != null) {
-                return CompletableFuture.failedFuture(new ClosedException("The member has stopped.", closed));
+                return CompletableFuture.failedFuture(Failures.closed("The member has stopped.", closed));
             }
             List<CompletableFuture<Long>> batch = queued.computeIfAbsent(leaseSuffices, kind -> new ArrayList<>());
             isFirst = batch.isEmpty();
@@ -180,7 +180,7 @@ public final class LocalSync implements Sync {
                 return CompletableFuture.completedFuture(null);
             }
             if (closed != null) {
-                return CompletableFuture.failedFuture(new ClosedException("The member has stopped.", closed));
+                return CompletableFuture.failedFuture(Failures.closed("The member has stopped.", closed));
             }
             CompletableFuture<Void> future = new CompletableFuture<>();
             awaiting.computeIfAbsent(index, i -> new ArrayList<>()).add(future);
@@ -209,7 +209,7 @@ public final class LocalSync implements Sync {
 
     void close(RaftException reason) {
         List<CompletableFuture<?>> waiting = new ArrayList<>();
-        RaftException cause = new ClosedException("The member has stopped.", reason);
+        RaftException cause = Failures.closed("The member has stopped.", reason);
         synchronized (lock) {
             closed = cause;
             awaiting.values().forEach(waiting::addAll);

@@ -20,6 +20,7 @@ import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -66,6 +67,9 @@ public final class RaftNode implements NodeContext {
     private boolean started;
 
     private boolean stopped;
+
+    /** The failure that stopped the node; null while it runs and after a normal close. */
+    private @Nullable Throwable stopCause;
 
     /**
      * Whether other members may be waiting for the commits in the current {@link Ready}; see {@link
@@ -348,6 +352,8 @@ public final class RaftNode implements NodeContext {
             return;
         }
         stopped = true;
+        stopCause = cause;
+        components.statusPublisher.stopped(Failures.messageOf(closedBy(cause)));
         components.lifecycle.close();
         RaftException reason = cause instanceof RaftException raft ? raft : closedBy(cause);
         components.memberSession.close(reason);
@@ -359,9 +365,7 @@ public final class RaftNode implements NodeContext {
     }
 
     private static ClosedException closedBy(@Nullable Throwable cause) {
-        return cause == null
-                ? new ClosedException("The member is closed.")
-                : new ClosedException("The member has stopped: " + cause.getMessage(), cause);
+        return Failures.closed(cause == null ? "The member is closed." : "The member has stopped.", cause);
     }
 
     // Accessors
@@ -393,6 +397,11 @@ public final class RaftNode implements NodeContext {
     @Override
     public boolean isStopped() {
         return stopped;
+    }
+
+    @Nullable
+    Throwable stopCause() {
+        return stopCause;
     }
 
     @Override

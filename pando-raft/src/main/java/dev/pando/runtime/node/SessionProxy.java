@@ -6,6 +6,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.session.ClientConnection;
 import dev.pando.runtime.session.Session;
 import dev.pando.transport.Connection;
@@ -95,9 +96,10 @@ public final class SessionProxy implements Connection {
         }
         if (node.isStopped() || loop.nanoTime() - opening.deadlineNanos() >= 0) {
             openings.remove(session);
-            callbacks.execute(() -> opening.result()
-                    .completeExceptionally(
-                            new NoLeaderException("No leader opened the session before the timeout. Try again.")));
+            RaftException failure = node.isStopped()
+                    ? memberClosed()
+                    : new NoLeaderException("No leader opened the session before the timeout. Try again.");
+            callbacks.execute(() -> opening.result().completeExceptionally(failure));
             return;
         }
         sendToNode(new Packet.OpenSession(node.nextRequestId(), session, null, opening.ttlMs(), false));
@@ -129,12 +131,17 @@ public final class SessionProxy implements Connection {
                         + " the same sequence number, it takes effect at most once." + append.lastRejection());
     }
 
-    private static RaftException closedFailure(ProxiedAppend append) {
+    private RaftException closedFailure(ProxiedAppend append) {
         return append.isSent()
-                ? new OutcomeUnknownException(
+                ? new OutcomeUnknownException(Failures.withStopCause(
                         "The member was closed before the request completed. It may have taken effect or"
-                                + " may still do so, at most once. Send the same request to another member.")
-                : new ClosedException("The member is closed. Use another member.");
+                                + " may still do so, at most once. Send the same request to another member.",
+                        node.stopCause()))
+                : memberClosed();
+    }
+
+    private ClosedException memberClosed() {
+        return Failures.closed("The member is closed. Use another member.", node.stopCause());
     }
 
     private void send(ProxiedAppend append) {

@@ -50,6 +50,9 @@ public final class StatusPublisher {
     private volatile long commitIndex;
     private volatile long appliedIndex;
 
+    /** Set when the node stops. The status no longer follows the Raft core after that. */
+    private boolean isStopped;
+
     /** The part of the status that only the node's event loop can compute, as of the last tick or change. */
     private record LoopState(
             long term,
@@ -128,6 +131,9 @@ public final class StatusPublisher {
 
     /** Called on the node's event loop. */
     void termChanged() {
+        if (isStopped) {
+            return;
+        }
         term = new Term(node.term(), leader());
         refresh();
         terms.publish(term);
@@ -153,10 +159,38 @@ public final class StatusPublisher {
 
     /** Called on the node's event loop. */
     void refresh() {
+        if (isStopped) {
+            return;
+        }
         progressed();
         LoopState before = loopState;
         loopState = capture();
         components.monitor.membersChanged(before.members, loopState.members);
+    }
+
+    /**
+     * Publishes the final status: no leader, and no knowledge of any member's progress. Does not read the Raft core,
+     * which may be what failed. Called on the node's event loop.
+     *
+     * @param obstacle why the member has stopped
+     */
+    void stopped(String obstacle) {
+        isStopped = true;
+        LoopState last = loopState;
+        List<Status.MemberStatus> members =
+                last.members.stream().map(StatusPublisher::withoutProgress).toList();
+        loopState = new LoopState(last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0);
+        Term ended = new Term(last.term, Optional.empty());
+        if (!ended.equals(term)) {
+            term = ended;
+            terms.publish(ended);
+        }
+    }
+
+    private static Status.MemberStatus withoutProgress(Status.MemberStatus member) {
+        String role = member.role().equals("leader") ? "voter" : member.role();
+        return new Status.MemberStatus(
+                member.id(), member.address(), role, "unknown", -1, -1, -1, -1, member.protocolLevel());
     }
 
     /** Called on the node's event loop. */

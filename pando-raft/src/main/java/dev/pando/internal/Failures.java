@@ -1,0 +1,41 @@
+package dev.pando.internal;
+
+import dev.pando.ClosedException;
+import dev.pando.RaftException;
+import org.jspecify.annotations.Nullable;
+
+/** Describes exceptions in error messages. */
+public final class Failures {
+    private Failures() {}
+
+    /** Returns the exception's message, or its class name if it has none. */
+    public static String messageOf(Throwable failure) {
+        String message = failure.getMessage();
+        return message == null || message.isBlank() ? failure.getClass().getName() : message;
+    }
+
+    /**
+     * Appends the failure that stopped a member or client to a message.
+     *
+     * @param reason the failure, possibly wrapped in {@link ClosedException}s. Null, or a {@link ClosedException}
+     *     without a cause, means a normal close and adds nothing
+     */
+    public static String withStopCause(String message, @Nullable Throwable reason) {
+        Throwable cause = reason;
+        while (cause instanceof ClosedException) {
+            cause = cause.getCause();
+        }
+        if (cause == null) {
+            return message;
+        }
+        String text = cause instanceof RaftException ? messageOf(cause) : cause.toString();
+        return message + " Cause: " + text + (text.endsWith(".") ? "" : ".");
+    }
+
+    /** Returns the exception for a call that a stopped member rejects; see {@link #withStopCause}. */
+    public static ClosedException closed(String message, @Nullable Throwable reason) {
+        return reason == null
+                ? new ClosedException(message)
+                : new ClosedException(withStopCause(message, reason), reason);
+    }
+}
