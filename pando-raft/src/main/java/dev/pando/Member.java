@@ -225,7 +225,8 @@ public interface Member extends AutoCloseable {
     /**
      * Stops this member. A durable member stays in the cluster and can be resumed from its data. A leader first
      * transfers leadership, waiting at most one election timeout. An ephemeral member cannot be resumed, so it also
-     * tries to leave the cluster, for up to about two election timeouts. This method is idempotent.
+     * tries to leave the cluster, for up to about two election timeouts. This method is idempotent. An interrupt does
+     * not end the wait, and the interrupt status stays set.
      */
     @Override
     void close();

@@ -88,6 +88,8 @@ public final class RaftOptions {
      *
      * @param listen the address to listen on, as {@code host:port}. {@code :port} means loopback, or all interfaces if
      *     {@link #tls} or {@link #insecure()} is set. Port 0 picks a free port
+     * @throws InterruptedOperationException if the thread is interrupted, here and in {@link #join}, {@link #resume}
+     *     and {@link #restore}. The port and the data directory are free, and the interrupt status stays set
      * @throws StartException if the address or a TLS file is unusable
      * @throws InvalidDataException if the data directory is unusable
      */

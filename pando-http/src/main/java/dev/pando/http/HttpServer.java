@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.InterruptedOperationException;
 import dev.pando.Member;
 import dev.pando.StartException;
 import dev.pando.recipes.ReplicatedMap;
@@ -8,6 +9,7 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -75,7 +77,11 @@ public final class HttpServer implements AutoCloseable {
     private boolean isClosed;
 
     HttpServer(Member member, String listen, HttpOptions options) {
-        Address wanted = checked(listen, options);
+        Objects.requireNonNull(member, "member");
+        Address wanted = checked(Objects.requireNonNull(listen, "listen"), options);
+        if (Thread.currentThread().isInterrupted()) {
+            throw interrupted(new InterruptedException());
+        }
         ReloadingTlsContext trusted = options.tls() == null ? null : new ReloadingTlsContext(options.tls());
         this.certificates = trusted;
         String name = "pando-http-" + wanted.port();
@@ -212,6 +218,10 @@ public final class HttpServer implements AutoCloseable {
         try {
             server.start();
             return connector.getLocalPort();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            stop();
+            throw interrupted(e);
         } catch (Exception e) {
             stop();
             throw new StartException(
@@ -219,6 +229,11 @@ public final class HttpServer implements AutoCloseable {
                             + ". Check whether another process is using the port.",
                     e);
         }
+    }
+
+    private static InterruptedOperationException interrupted(InterruptedException cause) {
+        return new InterruptedOperationException(
+                "The thread was interrupted, so the HTTP server was not started. Retrying is safe.", cause);
     }
 
     private void keepAlive() {
@@ -254,10 +269,16 @@ public final class HttpServer implements AutoCloseable {
     private void stop() {
         timeline.close();
         service.map().ifPresent(map -> map.setListener(null));
+        boolean wasInterrupted = Thread.interrupted(); // Jetty would not wait for its requests and threads
         try {
             server.stop();
         } catch (Exception e) {
+            wasInterrupted |= e instanceof InterruptedException;
             log.warn("The HTTP server did not shut down gracefully.", e);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

@@ -24,6 +24,7 @@ import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.Interrupts;
 import dev.pando.internal.ThreadEventLoop;
 import dev.pando.internal.Timeouts;
 import dev.pando.status.StatusPackets;
@@ -102,7 +103,9 @@ public final class RemoteClient implements PandoClient {
      * @throws dev.pando.NoLeaderException if no member responds within the timeout
      */
     public static RemoteClient overTcp(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
-        KnownAddresses addresses = new KnownAddresses(via);
+        KnownAddresses addresses = new KnownAddresses(List.copyOf(via));
+        Objects.requireNonNull(timeout, "timeout");
+        Interrupts.check("the client connected");
         TcpOptions options = TcpOptions.builder().tls(tls).build();
         return connect(addresses, timeout, new TcpTransport(options), new SecureRandom());
     }
@@ -364,10 +367,10 @@ public final class RemoteClient implements PandoClient {
         limiter.close();
         CompletableFuture<?> ended = engine.close(null);
         if (Thread.currentThread() != loop.thread()) {
-            awaitShutdown(ended);
+            Interrupts.runUninterruptibly(() -> awaitShutdown(ended));
         }
         callbacks.close();
-        transport.close();
+        Interrupts.runUninterruptibly(transport::close);
     }
 
     private void acquireCapacity(ClientAppend append, long timeoutNanos) {
@@ -443,17 +446,13 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Waits for the engine to shut down and its thread to end, which is quick because the engine never blocks. */
-    private void awaitShutdown(CompletableFuture<?> ended) {
+    private void awaitShutdown(CompletableFuture<?> ended) throws InterruptedException {
         try {
-            try {
-                ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            } catch (ExecutionException | TimeoutException e) {
-                LOG.warn("The client did not shut down cleanly.", e);
-            }
-            loop.thread().join(SHUTDOWN_TIMEOUT_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("The client did not shut down cleanly.", e);
         }
+        loop.thread().join(SHUTDOWN_TIMEOUT_MS);
     }
 
     private void checkOpen() {

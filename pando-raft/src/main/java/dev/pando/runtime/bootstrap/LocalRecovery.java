@@ -14,6 +14,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.Interrupts;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
@@ -52,6 +53,7 @@ public final class LocalRecovery implements Recovery {
 
     /** Opens a member's data directory on this host and reads its whole log. */
     public static Recovery open(Path path) {
+        Interrupts.check("the data directory was opened");
         return open(new FileDisk(), new SecureRandom(), path, ProtocolLevel.HIGHEST);
     }
 
@@ -133,6 +135,7 @@ public final class LocalRecovery implements Recovery {
 
     @Override
     public Recovered run() {
+        Interrupts.check("the recovery began");
         try {
             Path aside = directory.copyAside(".before-recovery");
             ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
@@ -168,6 +171,10 @@ public final class LocalRecovery implements Recovery {
 
     @Override
     public void close() {
+        Interrupts.runUninterruptibly(this::closeFiles);
+    }
+
+    private void closeFiles() {
         try {
             directory.close();
         } catch (IOException e) {

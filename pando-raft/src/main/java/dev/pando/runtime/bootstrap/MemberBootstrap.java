@@ -8,6 +8,7 @@ import dev.pando.backup.BackupReader;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Interrupts;
 import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeConfig;
@@ -128,10 +129,10 @@ public final class MemberBootstrap {
         try {
             return steps.run();
         } catch (IOException e) {
-            cleanup.forEach(Runnable::run);
+            cleanup.forEach(step -> Interrupts.runUninterruptibly(step::run));
             throw new InvalidDataException(messageOf(e), e);
         } catch (RuntimeException e) {
-            cleanup.forEach(Runnable::run);
+            cleanup.forEach(step -> Interrupts.runUninterruptibly(step::run));
             throw e;
         }
     }

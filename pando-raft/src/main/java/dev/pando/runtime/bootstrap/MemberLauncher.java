@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.InterruptedOperationException;
 import dev.pando.InvalidDataException;
 import dev.pando.JoinException;
 import dev.pando.Member;
@@ -8,6 +9,7 @@ import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.backup.BackupReader;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Interrupts;
 import dev.pando.internal.Timeouts;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.InMemoryDisk;
@@ -23,6 +25,7 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -69,6 +72,9 @@ public final class MemberLauncher {
         try {
             repair = new MemberBootstrap(environment(options, listen), options).repair(listen, via);
         } catch (RaftException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw interrupted(e);
+            }
             boolean isTooNew =
                     e.getCause() instanceof UnknownFormatException; // the version that wrote it can repair it
             RaftException first = isTooNew ? e : corruption;
@@ -107,8 +113,12 @@ public final class MemberLauncher {
                 .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS);
     }
 
-    private static StartException interrupted(InterruptedException e) {
-        return new StartException("The thread was interrupted while the member's log was being repaired.", e);
+    private static InterruptedOperationException interrupted(Exception cause) {
+        return new InterruptedOperationException(
+                "The thread was interrupted while the member was starting. The member is stopped, and its port and"
+                        + " data directory are free. Repeat the call to continue; before repeating a restore, empty"
+                        + " the directory.",
+                cause);
     }
 
     private static String repairTimeoutMessage(StartupRepair repair, long timeoutMs) {
@@ -135,7 +145,15 @@ public final class MemberLauncher {
             RaftOptions options,
             String listen,
             Function<MemberBootstrap, MemberBootstrap.Started> begin) {
-        MemberBootstrap.Started started = begin.apply(new MemberBootstrap(environment(options, listen), options));
+        Objects.requireNonNull(listen, "listen");
+        Interrupts.check("the member was started");
+        MemberBootstrap.Started started;
+        try {
+            started = begin.apply(new MemberBootstrap(environment(options, listen), options));
+        } catch (RaftException e) {
+            // An interrupt closes the file channel in use, which says nothing about the data or the disk.
+            throw Thread.currentThread().isInterrupted() ? interrupted(e) : e;
+        }
         try {
             return awaitReady(intent, options, started);
         } catch (RaftException e) {
@@ -161,20 +179,18 @@ public final class MemberLauncher {
 
     /** Stops the member and waits until its port and data directory are free, even if the thread was interrupted. */
     private static void closeAfter(RaftException failure, LocalMember member) {
-        boolean interrupted = Thread.interrupted();
         try {
             member.closeImmediately();
         } catch (RaftException notStopped) {
             failure.addSuppressed(notStopped);
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 
     private static Member awaitReady(
             MemberBootstrap.Intent intent, RaftOptions options, MemberBootstrap.Started started) {
+        if (Thread.currentThread().isInterrupted()) { // even if the member is ready: a file channel may be closed
+            throw interrupted(new InterruptedException());
+        }
         long timeoutMs = Timeouts.toMillis(options.joinTimeout());
         Futures.await(
                 started.ready(),
@@ -184,7 +200,7 @@ public final class MemberLauncher {
                                 + started.member().lastJoinErrors()
                                 + " Join again with the same data directory to continue from the current progress.")
                         : new StartException("The member could not bootstrap its cluster within " + timeoutMs + " ms."),
-                e -> new JoinException("The thread was interrupted while the member was starting.", e));
+                MemberLauncher::interrupted);
         return started.member();
     }
 

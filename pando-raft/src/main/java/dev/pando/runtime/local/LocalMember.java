@@ -23,6 +23,7 @@ import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Interrupts;
 import dev.pando.internal.PendingCalls;
 import dev.pando.internal.Timeouts;
 import dev.pando.runtime.append.PendingCommand;
@@ -49,6 +50,9 @@ import org.jspecify.annotations.Nullable;
 public final class LocalMember implements Member {
     /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
+
+    /** Keeps a short join timeout from reporting an ordinary shutdown as a hanging disk. */
+    private static final long MIN_STOP_TIMEOUT_MS = 10_000;
 
     private final NodeContext node;
     private final NodeComponents components;
@@ -365,16 +369,20 @@ public final class LocalMember implements Member {
             tryToLeave();
         }
         node.loop().execute(components.lifecycle::stopGracefully);
-        await(
-                closed.handle((done, cause) -> null),
-                timeoutMs,
-                "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background.");
+        awaitStop();
     }
 
     /** Stops the member without leaving the cluster or transferring leadership. */
     public void closeImmediately() {
         node.loop().execute(() -> node.stop(null));
-        await(closed.handle((done, cause) -> null), timeoutMs, "The member did not stop in time.");
+        awaitStop();
+    }
+
+    private void awaitStop() {
+        Interrupts.runUninterruptibly(() -> await(
+                closed.handle((done, cause) -> null),
+                Math.max(timeoutMs, MIN_STOP_TIMEOUT_MS),
+                "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background."));
     }
 
     /** Describes the errors from the addresses that this member tried to join through. */
@@ -384,7 +392,9 @@ public final class LocalMember implements Member {
 
     private void tryToLeave() {
         try {
-            await(leaveAsync(), 2L * node.config().electionTimeoutMs(), "Leaving the cluster timed out.");
+            CompletableFuture<Void> left = leaveAsync();
+            Interrupts.runUninterruptibly(
+                    () -> await(left, 2L * node.config().electionTimeoutMs(), "Leaving the cluster timed out."));
         } catch (RaftException e) {
             // The cluster is unreachable, or this is its last member and there is nothing to leave.
             node.log()
