@@ -1,6 +1,7 @@
 package dev.pando;
 
 import java.time.Duration;
+import java.util.Objects;
 
 /** Decides when a member takes a snapshot of its state machines and compacts the log that the snapshot covers. */
 @FunctionalInterface
@@ -40,6 +41,7 @@ public interface CompactionPolicy {
      * does not cover.
      */
     default CompactionPolicy orAfter(Duration age) {
+        Objects.requireNonNull(age, "age");
         return situation -> isDue(situation) || situation.age().compareTo(age) >= 0;
     }
 

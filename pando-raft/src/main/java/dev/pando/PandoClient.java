@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -51,7 +52,7 @@ public interface PandoClient extends AutoCloseable {
      *     remedy
      */
     static PandoClient connect(List<String> via, Duration timeout, TlsOptions tls) {
-        return RemoteClient.overTcp(via, timeout, tls);
+        return RemoteClient.overTcp(via, timeout, Objects.requireNonNull(tls, "tls"));
     }
 
     /**

@@ -144,6 +144,7 @@ public final class RaftOptions {
      * @param lost the id of the member to replace, from {@link Member#roster}
      */
     public RaftOptions replaces(MemberId lost) {
+        Objects.requireNonNull(lost, "lost");
         return with(b -> b.replaces = lost);
     }
 
@@ -158,6 +159,7 @@ public final class RaftOptions {
      *     already holds a member or is unusable. If writing to the directory failed, empty it before retrying
      */
     public Member restore(String listen, Path backup) {
+        Objects.requireNonNull(backup, "backup");
         return MemberLauncher.restore(this, listen, new BackupReader.Source() {
             @Override
             public InputStream open() throws IOException {
@@ -191,6 +193,7 @@ public final class RaftOptions {
      * Sets the directory that holds the member's data. Default: {@code pando-data/PORT} under the working directory.
      */
     public RaftOptions dataDir(Path directory) {
+        Objects.requireNonNull(directory, "directory");
         return with(b -> {
             b.dataDir = directory;
             b.ephemeral = false;
@@ -211,6 +214,7 @@ public final class RaftOptions {
      * host name resolves to; set this option if other hosts cannot reach that address.
      */
     public RaftOptions advertise(String address) {
+        Objects.requireNonNull(address, "address");
         Address parsed = Address.parse(address);
         require(
                 !parsed.host().isEmpty() && parsed.port() > 0,
@@ -245,6 +249,7 @@ public final class RaftOptions {
 
     /** Like {@link #tls(Path, Path, Path)}, with additional TLS settings. */
     public RaftOptions tls(TlsOptions options) {
+        Objects.requireNonNull(options, "options");
         require(!insecure, CONTRADICTION);
         return with(b -> b.tls = options);
     }
@@ -396,11 +401,13 @@ public final class RaftOptions {
      * snapshot and at least 64 MiB.
      */
     public RaftOptions compaction(CompactionPolicy policy) {
+        Objects.requireNonNull(policy, "policy");
         return with(b -> b.compaction = policy);
     }
 
     /** Sets the factory for the member's threads. Default: daemon threads named {@code pando-PORT-...}. */
     public RaftOptions threadFactory(ThreadFactory factory) {
+        Objects.requireNonNull(factory, "factory");
         return with(b -> b.threadFactory = factory);
     }
 

@@ -1,5 +1,6 @@
 package dev.pando;
 
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -7,4 +8,9 @@ import java.util.function.Supplier;
  *
  * @param factory creates the state machine in its initial state
  */
-public record RegisteredMachine<C, R>(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {}
+public record RegisteredMachine<C, R>(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {
+    public RegisteredMachine {
+        Objects.requireNonNull(type, "type");
+        Objects.requireNonNull(factory, "factory");
+    }
+}

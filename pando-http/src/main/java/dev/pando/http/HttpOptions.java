@@ -94,16 +94,19 @@ public final class HttpOptions {
      * @param files the TLS files, as for {@link dev.pando.RaftOptions#tls}; the member's own can be reused
      */
     public HttpOptions tls(TlsOptions files) {
+        Objects.requireNonNull(files, "files");
         return new HttpOptions(token, files, map, metrics, maxFollowers, timeout, tuning);
     }
 
     /** Serves a map at {@code /map}. The map must have been registered with the member's options. */
     public HttpOptions map(ServedMap served) {
+        Objects.requireNonNull(served, "served");
         return new HttpOptions(token, tls, served, metrics, maxFollowers, timeout, tuning);
     }
 
     /** Serves metrics at {@code /metrics}. The supplier is called per request and returns Prometheus text format. */
     public HttpOptions metrics(Supplier<String> scrape) {
+        Objects.requireNonNull(scrape, "scrape");
         return new HttpOptions(token, tls, map, scrape, maxFollowers, timeout, tuning);
     }
 

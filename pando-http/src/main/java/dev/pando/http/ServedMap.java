@@ -4,6 +4,7 @@ import dev.pando.RaftOptions;
 import dev.pando.recipes.MapValue;
 import dev.pando.recipes.MapWatch;
 import dev.pando.recipes.ReplicatedMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ public final class ServedMap {
 
     /** @param name as for {@link ReplicatedMap#register}; must be the same on all members and never change */
     public ServedMap(String name) {
-        this.name = name;
+        this.name = Objects.requireNonNull(name, "name");
     }
 
     public String name() {

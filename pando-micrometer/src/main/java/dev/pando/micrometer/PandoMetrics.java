@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -41,6 +42,8 @@ public final class PandoMetrics implements MeterBinder {
 
     /** @param more tags to add to every meter, in addition to {@code member} and {@code group} */
     public PandoMetrics(Member member, Iterable<Tag> more) {
+        Objects.requireNonNull(member, "member");
+        Objects.requireNonNull(more, "more");
         this.member = member;
         this.tags =
                 Tags.of("member", member.self().id().brief(), "group", GROUP).and(more);
@@ -48,6 +51,7 @@ public final class PandoMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
+        Objects.requireNonNull(registry, "registry");
         Binding binding = new Binding(registry, member, tags);
         binding.consensus();
         binding.log();

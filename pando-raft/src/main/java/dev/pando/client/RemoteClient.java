@@ -171,6 +171,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
+        Objects.requireNonNull(type, "type");
         return new RemoteMachine<>(type, this);
     }
 
@@ -207,6 +208,7 @@ public final class RemoteClient implements PandoClient {
 
     /** Queries a state machine and waits for the encoded result. */
     byte[] read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
+        Objects.requireNonNull(consistency, "consistency");
         checkOpen();
         CompletableFuture<byte[]> result = engine.query(machine, query, consistency, REQUEST_TIMEOUT_NANOS);
         try {
@@ -218,6 +220,7 @@ public final class RemoteClient implements PandoClient {
 
     /** Queries a state machine asynchronously. The future completes on the loop. */
     CompletableFuture<byte[]> readAsync(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
+        Objects.requireNonNull(consistency, "consistency");
         return isClosed.get()
                 ? CompletableFuture.failedFuture(closed())
                 : engine.query(machine, query, consistency, Long.MAX_VALUE);
@@ -244,6 +247,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public Backup backup(OutputStream out) throws IOException {
+        Objects.requireNonNull(out, "out");
         ClusterId cluster = status().cluster();
         long last = await(engine.readIndex(STATUS_TIMEOUT_NANOS), "the commit index");
         BackupWriter writer = new BackupWriter(out, cluster);

@@ -4,6 +4,7 @@ import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.Commands;
 import dev.pando.internal.Timeouts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -36,13 +37,13 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
     }
 
     private R submit(C command, long timeoutNanos) {
-        return result(type, client.submit(type.id(), type.commands().encode(command), timeoutNanos));
+        return result(type, client.submit(type.id(), Commands.encode(type, command), timeoutNanos));
     }
 
     @Override
     public CompletableFuture<R> submitAsync(C command) {
         CompletableFuture<byte[]> outcome =
-                client.submitAsync(type.id(), type.commands().encode(command));
+                client.submitAsync(type.id(), Commands.encode(type, command));
         return decoded(outcome, bytes -> result(type, bytes), Runnable::run);
     }
 
@@ -53,14 +54,14 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
 
     @Override
     public R read(C query, Consistency consistency) {
-        byte[] encoded = client.read(type, type.commands().encode(query), consistency);
+        byte[] encoded = client.read(type, Commands.encode(type, query), consistency);
         return type.results().decode(encoded);
     }
 
     @Override
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
         CompletableFuture<byte[]> encoded =
-                client.readAsync(type, type.commands().encode(query), consistency);
+                client.readAsync(type, Commands.encode(type, query), consistency);
         return decoded(encoded, type.results()::decode, client.callbacks());
     }
 

@@ -2,6 +2,7 @@ package dev.pando.transport;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,9 @@ public record TlsOptions(
 
     /** @throws IllegalArgumentException if a value is invalid */
     public TlsOptions {
+        Objects.requireNonNull(certificate, "certificate");
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(authorities, "authorities");
         if (!memberMark.startsWith("URI:") && !memberMark.startsWith("DNS:")) {
             throw new IllegalArgumentException(
                     "The name that marks member certificates (memberMark) must be a subject alternative name of the form URI:… or DNS:…, not '"
@@ -61,6 +65,7 @@ public record TlsOptions(
      * share a certificate or their certificates contain no host names.
      */
     public TlsOptions expectedName(String name) {
+        Objects.requireNonNull(name, "name");
         return new TlsOptions(certificate, key, authorities, name, memberMark, checkInterval);
     }
 

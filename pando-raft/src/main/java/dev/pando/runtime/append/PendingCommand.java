@@ -3,6 +3,7 @@ package dev.pando.runtime.append;
 import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.Commands;
 
 /** A {@link PendingAppend} of a state machine command. It completes with the command's result. */
 public final class PendingCommand<R> extends PendingAppend<R> {
@@ -26,7 +27,7 @@ public final class PendingCommand<R> extends PendingAppend<R> {
         }
 
         public PendingCommand<R> pending(C command) {
-            return new PendingCommand<>(this, type.commands().encode(command));
+            return new PendingCommand<>(this, Commands.encode(type, command));
         }
     }
 

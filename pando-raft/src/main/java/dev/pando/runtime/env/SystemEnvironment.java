@@ -5,6 +5,8 @@ import dev.pando.internal.ThreadEventLoop;
 import dev.pando.storage.Disk;
 import dev.pando.transport.Transport;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
@@ -15,6 +17,9 @@ public final class SystemEnvironment implements Environment {
     private final Disk disk;
     private final Transport transport;
 
+    /** The loops created so far. Only the thread that starts the member creates loops. */
+    private final List<EventLoop> loops = new ArrayList<>();
+
     public SystemEnvironment(ThreadFactory threads, Disk disk, Transport transport) {
         this.threads = threads;
         this.disk = disk;
@@ -23,7 +28,22 @@ public final class SystemEnvironment implements Environment {
 
     @Override
     public EventLoop loop(String name, Consumer<Throwable> onFailure) {
-        return new ThreadEventLoop(name, threads, onFailure);
+        try {
+            EventLoop loop = new ThreadEventLoop(name, task -> newThread(name, task), onFailure);
+            loops.add(loop);
+            return loop;
+        } catch (RuntimeException | Error e) {
+            loops.forEach(EventLoop::close); // the start fails before the earlier loops have an owner
+            throw e;
+        }
+    }
+
+    private Thread newThread(String name, Runnable task) {
+        Thread thread = threads.newThread(task);
+        if (thread == null) { // which the interface allows
+            throw new IllegalStateException("The configured thread factory returned null for " + name + ".");
+        }
+        return thread;
     }
 
     @Override

@@ -8,9 +8,11 @@ import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.Commands;
 import dev.pando.runtime.node.ProxiedAppend;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -105,6 +107,7 @@ final class LocalClientSession implements ClientSession {
         /** Ignores the timeout argument: the session enforces its own timeout. */
         @Override
         public R submit(C command, Duration timeout) {
+            Objects.requireNonNull(timeout, "timeout");
             return submit(command);
         }
 
@@ -118,7 +121,7 @@ final class LocalClientSession implements ClientSession {
 
         @Override
         public CompletableFuture<R> submitAsync(C command) {
-            byte[] encoded = type().commands().encode(command);
+            byte[] encoded = Commands.encode(type(), command);
             EntryTooLargeException tooLarge = member.checkSize(encoded.length);
             if (tooLarge != null) {
                 return CompletableFuture.failedFuture(

@@ -282,7 +282,9 @@ public final class LocalLog implements Log {
         if (until < 1) {
             throw new IllegalArgumentException("The index to compact up to must be 1 or greater, not " + until + ".");
         }
-        Objects.requireNonNull(events);
+        if (Objects.requireNonNull(events, "events") instanceof List<byte[]> list) { // others may be single-use
+            list.forEach(event -> Objects.requireNonNull(event, "an element of events"));
+        }
         checkNoStateMachines();
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (lock) {
@@ -347,6 +349,7 @@ public final class LocalLog implements Log {
 
     @Override
     public Flow.Publisher<Entry> publisher(long fromIndex, Executor executor) {
+        Objects.requireNonNull(executor, "executor");
         if (fromIndex < 1) {
             throw new IllegalArgumentException("The start index must be at least 1, not " + fromIndex + ".");
         }

@@ -9,6 +9,7 @@ import dev.pando.internal.Futures;
 import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The {@link Machine} handle for a state machine of a member in this process. Called by any thread. */
@@ -76,6 +77,8 @@ final class LocalMachine<C, R> implements Machine<C, R> {
 
     @Override
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
+        Objects.requireNonNull(query, "query");
+        Objects.requireNonNull(consistency, "consistency");
         CompletableFuture<R> result = new CompletableFuture<>();
         if (consistency == Consistency.LOCAL) {
             runner.reader().read(target.id(), query, 0, result);

@@ -113,6 +113,7 @@ public final class LocalMember implements Member {
 
     @Override
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
+        Objects.requireNonNull(type, "type");
         StateMachineRunner runner = components.machines;
         if (runner == null || !components.registry.isRegistered(type)) {
             throw new IllegalArgumentException("Member " + self + " has no state machine '" + type.name()
@@ -239,16 +240,19 @@ public final class LocalMember implements Member {
 
     @Override
     public Subscription onTerm(Consumer<Term> consumer) {
+        Objects.requireNonNull(consumer, "consumer");
         return components.statusPublisher.onTerm(consumer);
     }
 
     @Override
     public Subscription onEvent(Consumer<MemberEvent> consumer) {
+        Objects.requireNonNull(consumer, "consumer");
         return components.monitor.events().watch(consumer);
     }
 
     @Override
     public Subscription onRoster(Consumer<Roster> consumer) {
+        Objects.requireNonNull(consumer, "consumer");
         return components.statusPublisher.onRoster(consumer);
     }
 

@@ -59,7 +59,7 @@ public final class TcpTransport implements Transport {
             context.threads().start("pando-accept " + server.getLocalPort(), listener::run);
             listeners.removeIf(TcpListener::isDone);
             listeners.add(listener);
-        } catch (Error e) { // no thread could be started
+        } catch (RuntimeException | Error e) { // no thread could be started
             server.close();
             throw e;
         } finally {
@@ -84,7 +84,7 @@ public final class TcpTransport implements Transport {
         }
         try {
             context.threads().start("pando-read " + address, () -> run(connecting));
-        } catch (Error e) { // no thread could be started, so the timer thread notifies the handler
+        } catch (RuntimeException | Error e) { // no thread could be started, so the timer thread notifies the handler
             connection.failed(e);
             forget(connection);
             context.timer().after(Duration.ZERO, () -> connection.notifyClosed(handler));
