@@ -164,7 +164,7 @@ final class Exchange {
         }
         return cause instanceof IllegalStateException
                 ? tooLarge(maxBytes)
-                : ProblemException.invalid("The request body was cut short: " + cause.getMessage());
+                : ProblemException.invalid("The request body was cut short: " + Failures.messageOf(cause));
     }
 
     private static ProblemException tooLarge(int maxBytes) {

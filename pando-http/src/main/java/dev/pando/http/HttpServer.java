@@ -171,7 +171,7 @@ public final class HttpServer implements AutoCloseable {
                             + " token and control the cluster.",
                     listen);
         } catch (UnknownHostException e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
+            throw new StartException(Failures.messageOf(e), e);
         }
         return address;
     }
@@ -225,7 +225,7 @@ public final class HttpServer implements AutoCloseable {
         } catch (Exception e) {
             stop();
             throw new StartException(
-                    "Cannot start the HTTP server at '" + listen + "': " + e.getMessage()
+                    "Cannot start the HTTP server at '" + listen + "': " + Failures.messageOf(e)
                             + ". Check whether another process is using the port.",
                     e);
         }

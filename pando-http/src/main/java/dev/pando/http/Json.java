@@ -50,7 +50,7 @@ final class Json {
         } catch (JsonProcessingException e) {
             throw ProblemException.invalid("The request body is not valid JSON: " + e.getOriginalMessage());
         } catch (IOException e) { // invalid character encoding
-            throw ProblemException.invalid("The request body is not valid JSON: " + e.getMessage());
+            throw ProblemException.invalid("The request body is not valid JSON: " + Failures.messageOf(e));
         }
         throw ProblemException.invalid("The request body must be a JSON object, such as {}.");
     }

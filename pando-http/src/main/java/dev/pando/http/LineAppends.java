@@ -185,7 +185,7 @@ final class LineAppends {
         }
         if (Content.Chunk.isFailure(next)) {
             allRead(ProblemException.invalid(
-                    "The request body was cut short: " + next.getFailure().getMessage()));
+                    "The request body was cut short: " + Failures.messageOf(next.getFailure())));
             return false;
         }
         try {

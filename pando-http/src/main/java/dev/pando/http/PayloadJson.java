@@ -24,7 +24,7 @@ final class PayloadJson {
         } catch (JsonProcessingException e) {
             throw notOne(" (" + e.getOriginalMessage() + ")");
         } catch (IOException e) { // invalid character encoding
-            throw notOne(" (" + e.getMessage() + ")");
+            throw notOne(" (" + Failures.messageOf(e) + ")");
         }
         throw notOne("");
     }

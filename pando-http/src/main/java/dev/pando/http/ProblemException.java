@@ -54,7 +54,7 @@ final class ProblemException extends RuntimeException {
         if (failure instanceof ProblemException problem) {
             return problem;
         }
-        String detail = String.valueOf(failure.getMessage());
+        String detail = Failures.messageOf(failure);
         if (failure instanceof RaftException raft) {
             ProblemException problem = new ProblemException(kindOf(raft), detail, raft.mayHaveTakenEffect(), raft);
             if (raft instanceof CompactedException compacted) {

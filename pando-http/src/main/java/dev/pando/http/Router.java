@@ -127,7 +127,7 @@ final class Router extends Handler.Abstract.NonBlocking {
         try {
             fields = Request.extractQueryParameters(request, StandardCharsets.UTF_8);
         } catch (RuntimeException e) {
-            throw ProblemException.invalid("Malformed query string: " + e.getMessage());
+            throw ProblemException.invalid("Malformed query string: " + Failures.messageOf(e));
         }
         for (String name : fields.getNames()) {
             if (!route.query().contains(name)) {

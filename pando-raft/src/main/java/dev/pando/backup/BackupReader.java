@@ -7,6 +7,7 @@ import dev.pando.core.entry.UnknownEntryException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.Failures;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -147,7 +148,7 @@ public final class BackupReader implements AutoCloseable {
     /** Reports an entry that has a valid checksum but needs a newer version. The backup itself is intact. */
     private BackupException tooNew(long index, Exception cause) {
         return new BackupException(
-                name + " cannot be read from entry " + index + " on: " + cause.getMessage()
+                name + " cannot be read from entry " + index + " on: " + Failures.messageOf(cause)
                         + " Restore it with the version of Pando that wrote it, or a newer one.",
                 cause);
     }

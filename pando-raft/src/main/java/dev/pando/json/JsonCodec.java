@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.pando.Codec;
+import dev.pando.internal.Failures;
 import java.io.IOException;
 import java.util.Objects;
 
@@ -53,7 +54,7 @@ public final class JsonCodec<T> implements Codec<T> {
         try {
             return writer.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("Cannot encode " + what + " as JSON: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot encode " + what + " as JSON: " + Failures.messageOf(e), e);
         }
     }
 
@@ -61,9 +62,9 @@ public final class JsonCodec<T> implements Codec<T> {
     public T decode(byte[] bytes) {
         try {
             T value = reader.readValue(bytes);
-            return Objects.requireNonNull(value, "null");
+            return Objects.requireNonNull(value, "null is not a value that a codec may return.");
         } catch (IOException | NullPointerException e) {
-            throw new IllegalArgumentException("Cannot decode " + what + " from JSON: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Cannot decode " + what + " from JSON: " + Failures.messageOf(e), e);
         }
     }
 }

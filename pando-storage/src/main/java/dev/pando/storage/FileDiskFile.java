@@ -1,5 +1,6 @@
 package dev.pando.storage;
 
+import dev.pando.storage.internal.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -163,7 +164,7 @@ final class FileDiskFile implements Disk.File {
                 || message.contains("quota exceeded")
                 || message.contains("not enough space")
                 || (!(e instanceof ClosedChannelException) && usableBytes(path) < neededBytes);
-        return full ? new DiskFullException(path + ": " + e.getMessage(), e) : e;
+        return full ? new DiskFullException(path + ": " + Failures.messageOf(e), e) : e;
     }
 
     private static long usableBytes(Path path) {

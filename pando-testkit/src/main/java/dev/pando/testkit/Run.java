@@ -216,7 +216,7 @@ final class Run implements Cluster.Host {
         try {
             probe.join();
         } catch (CompletionException | CancellationException e) {
-            throw new Violation("Liveness", "a call failed after all faults were healed: " + e.getMessage(), e);
+            throw new Violation("Liveness", "a call failed after all faults were healed: " + e, e);
         }
     }
 
@@ -244,7 +244,7 @@ final class Run implements Cluster.Host {
         try {
             stored = member.stored();
         } catch (IOException e) {
-            throw new Violation("SameLog", member + " cannot read its log: " + e.getMessage(), e);
+            throw new Violation("SameLog", member + " cannot read its log: " + e, e);
         }
         List<LogEntry> committed = history.committed();
         if (!stored.equals(committed.subList((int) member.baseIndex(), committed.size()))) {

@@ -7,6 +7,7 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Failures;
 import dev.pando.cli.support.OwnUsage;
 import dev.pando.cli.support.ShutdownHook;
 import dev.pando.http.HttpServer;
@@ -122,7 +123,7 @@ final class ForegroundMember {
                 }
             }
         } catch (IOException e) {
-            environment.err().println("pando: cannot read standard input, shutting down: " + e.getMessage());
+            environment.err().println("pando: cannot read standard input, shutting down: " + Failures.messageOf(e));
         }
         closing = true;
         member.close();

@@ -3,6 +3,7 @@ package dev.pando.cli.options;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.cli.support.CommonFlags;
+import dev.pando.cli.support.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class ClusterOptions {
         try {
             return Raft.options().electionTimeout(electionTimeout).maxEntryBytes(maxEntryBytes);
         } catch (IllegalArgumentException e) {
-            throw new CommandLine.ParameterException(command.commandLine(), String.valueOf(e.getMessage()), e);
+            throw new CommandLine.ParameterException(command.commandLine(), Failures.messageOf(e), e);
         }
     }
 

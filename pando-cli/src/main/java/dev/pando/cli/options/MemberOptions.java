@@ -2,6 +2,7 @@ package dev.pando.cli.options;
 
 import dev.pando.CompactionPolicy;
 import dev.pando.RaftOptions;
+import dev.pando.cli.support.Failures;
 import dev.pando.http.ServedMap;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
@@ -177,7 +178,7 @@ public final class MemberOptions {
             RaftOptions capped = maxProtocolLevel == null ? options : options.maxProtocolLevel(maxProtocolLevel);
             return withStore(withSecurity(capped).priority(priority));
         } catch (IllegalArgumentException e) {
-            throw new CommandLine.ParameterException(command.commandLine(), String.valueOf(e.getMessage()), e);
+            throw new CommandLine.ParameterException(command.commandLine(), Failures.messageOf(e), e);
         }
     }
 

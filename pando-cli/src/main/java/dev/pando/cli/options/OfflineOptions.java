@@ -5,6 +5,7 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Failures;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Finding;
 import dev.pando.storage.StorageException;
@@ -39,7 +40,7 @@ public final class OfflineOptions {
                     error);
         }
         String message = error instanceof StorageException
-                ? String.valueOf(error.getMessage())
+                ? Failures.messageOf(error)
                 : directory + " cannot be read: " + ErrorReport.of(error).message();
         return new CommandException(ExitCode.USAGE, message, error);
     }

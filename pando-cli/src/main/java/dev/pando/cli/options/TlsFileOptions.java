@@ -1,5 +1,6 @@
 package dev.pando.cli.options;
 
+import dev.pando.cli.support.Failures;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class TlsFileOptions {
             }
             return memberMark == null ? options : options.memberMark(memberMark);
         } catch (IllegalArgumentException e) {
-            throw usageError(String.valueOf(e.getMessage()), e);
+            throw usageError(Failures.messageOf(e), e);
         }
     }
 

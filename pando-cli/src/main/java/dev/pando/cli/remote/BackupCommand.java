@@ -9,6 +9,7 @@ import dev.pando.cli.output.Progress;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Failures;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class BackupCommand implements Callable<Integer> {
             print(write(connected));
         } catch (IOException e) {
             throw new CommandException(
-                    ExitCode.FAILED, "The backup could not be written to " + file + ": " + e.getMessage(), e);
+                    ExitCode.FAILED, "The backup could not be written to " + file + ": " + Failures.messageOf(e), e);
         }
         environment.out().flush();
         return ExitCode.OK.code();

@@ -2,6 +2,7 @@ package dev.pando.runtime.bootstrap;
 
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
+import dev.pando.internal.Failures;
 import dev.pando.transport.Address;
 import java.io.IOException;
 
@@ -64,7 +65,7 @@ final class ListenAddresses {
         try {
             return Address.parse(listen);
         } catch (IllegalArgumentException e) {
-            throw new StartException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
+            throw new StartException(Failures.messageOf(e), e);
         }
     }
 }

@@ -14,6 +14,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Interrupts;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.storage.Disk;
@@ -75,7 +76,7 @@ public final class LocalRecovery implements Recovery {
                 throw e;
             }
         } catch (IOException e) {
-            throw new InvalidDataException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
+            throw new InvalidDataException(Failures.messageOf(e), e);
         }
     }
 
@@ -144,7 +145,7 @@ public final class LocalRecovery implements Recovery {
             return new Recovered(cluster, aside);
         } catch (IOException e) {
             throw new StorageFailedException(
-                    "The member's data could not be recovered: " + e.getMessage() + " Check the disk, then try again.",
+                    "The member's data could not be recovered: " + Failures.messageOf(e) + " Check the disk, then try again.",
                     e);
         }
     }
@@ -179,7 +180,7 @@ public final class LocalRecovery implements Recovery {
             directory.close();
         } catch (IOException e) {
             throw new StorageFailedException(
-                    "The files in " + directory.path() + " could not be closed: " + e.getMessage(), e);
+                    "The files in " + directory.path() + " could not be closed: " + Failures.messageOf(e), e);
         }
     }
 

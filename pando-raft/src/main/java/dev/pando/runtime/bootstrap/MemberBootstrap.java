@@ -8,6 +8,7 @@ import dev.pando.backup.BackupReader;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Interrupts;
 import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.IdentityStore;
@@ -130,15 +131,11 @@ public final class MemberBootstrap {
             return steps.run();
         } catch (IOException e) {
             cleanup.forEach(step -> Interrupts.runUninterruptibly(step::run));
-            throw new InvalidDataException(messageOf(e), e);
+            throw new InvalidDataException(Failures.messageOf(e), e);
         } catch (RuntimeException e) {
             cleanup.forEach(step -> Interrupts.runUninterruptibly(step::run));
             throw e;
         }
-    }
-
-    private static String messageOf(IOException e) {
-        return e.getMessage() == null ? e.toString() : e.getMessage();
     }
 
     private Started start(Intent intent, String listen, List<String> via, BackupReader.@Nullable Source backup)
@@ -184,7 +181,7 @@ public final class MemberBootstrap {
         try {
             return environment.transport().listen(ListenAddresses.toBind(listen, options), acceptor);
         } catch (IOException e) {
-            throw new StartException(messageOf(e), e);
+            throw new StartException(Failures.messageOf(e), e);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.backup.BackupReader;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
 import dev.pando.internal.Interrupts;
 import dev.pando.internal.Timeouts;
@@ -173,7 +174,7 @@ public final class MemberLauncher {
         try {
             return new TcpTransport(tcp);
         } catch (IllegalArgumentException e) { // a TLS file is invalid
-            throw new StartException(String.valueOf(e.getMessage()), e);
+            throw new StartException(Failures.messageOf(e), e);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.pando.runtime.env;
 
 import dev.pando.StorageFailedException;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import java.io.IOException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -78,7 +79,7 @@ public final class MemberLoops {
 
     public static StorageFailedException storageFailed(IOException failure) {
         return new StorageFailedException(
-                "The member's storage failed, and the member has stopped: " + failure.getMessage()
+                "The member's storage failed, and the member has stopped: " + Failures.messageOf(failure)
                         + " Fix the disk, then restart the member with its data directory (resume).",
                 failure);
     }

@@ -4,6 +4,7 @@ import dev.pando.Listener;
 import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.StorageFailedException;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.CorruptLogException;
@@ -46,7 +47,7 @@ final class LocalSnapshot implements Snapshot {
             onCorruption.accept(corruption);
         }
         return new StorageFailedException(
-                "This member's snapshot can't be read: " + e.getMessage()
+                "This member's snapshot can't be read: " + Failures.messageOf(e)
                         + " Open it again after the member has repaired it, or read it from another member.",
                 e);
     }

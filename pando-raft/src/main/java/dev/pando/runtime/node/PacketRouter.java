@@ -3,6 +3,7 @@ package dev.pando.runtime.node;
 import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.log.TailServer;
@@ -167,7 +168,7 @@ final class PacketRouter {
                     : new Packet.Refused(
                             request.requestId(),
                             new Packet.Refusal(
-                                    Packet.Refusal.Code.INVALID, null, String.valueOf(failure.getMessage())));
+                                    Packet.Refusal.Code.INVALID, null, Failures.messageOf(failure)));
             connection.send(node.group(), response);
         });
     }

@@ -341,7 +341,7 @@ public final class RaftNode implements NodeContext {
     @Override
     public void fail(Throwable cause) {
         if (!stopped) {
-            components.monitor.failed("The member is stopping after a failure: " + cause.getMessage(), cause);
+            components.monitor.failed("The member is stopping after a failure: " + Failures.messageOf(cause), cause);
             stop(cause);
         }
     }

@@ -3,6 +3,7 @@ package dev.pando.runtime.repair;
 import dev.pando.InvalidDataException;
 import dev.pando.RemovedException;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
@@ -190,7 +191,7 @@ public final class StartupRepair {
     }
 
     private void failOnIo(IOException cause) {
-        end(new InvalidDataException(String.valueOf(cause.getMessage()), cause));
+        end(new InvalidDataException(Failures.messageOf(cause), cause));
     }
 
     /** Requests the next missing data, or finishes the repair. */

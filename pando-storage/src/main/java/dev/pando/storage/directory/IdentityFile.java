@@ -5,6 +5,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
+import dev.pando.storage.internal.Failures;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,7 +71,7 @@ final class IdentityFile {
         try {
             return parse(lines);
         } catch (IllegalArgumentException e) {
-            throw corrupt(path, e.getMessage());
+            throw corrupt(path, Failures.messageOf(e));
         }
     }
 

@@ -4,6 +4,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.DataDirectory;
+import dev.pando.storage.internal.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +46,7 @@ public record TrialStart(
                 commitIndex = Math.max(commitIndex, store.recoveredLog().commitIndex());
             }
         } catch (IOException | RuntimeException e) {
-            return new TrialStart(e.getMessage() == null ? e.toString() : e.getMessage(), 0, 0, List.of(), List.of());
+            return new TrialStart(Failures.messageOf(e), 0, 0, List.of(), List.of());
         }
         return new TrialStart(null, lastIndex, commitIndex, scratch.deleted(), scratch.written());
     }

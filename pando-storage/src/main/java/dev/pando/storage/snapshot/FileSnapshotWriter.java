@@ -7,6 +7,7 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.internal.Failures;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotOutput;
 import java.io.IOException;
@@ -63,7 +64,7 @@ final class FileSnapshotWriter implements SnapshotStore.Writer {
 
     private void checkUsable() throws IOException {
         if (failure != null) {
-            throw new StorageException("An earlier write of this snapshot failed: " + failure.getMessage(), failure);
+            throw new StorageException("An earlier write of this snapshot failed: " + Failures.messageOf(failure), failure);
         }
         if (done) {
             throw new StorageException("The snapshot writer is already finished or closed.");

@@ -14,6 +14,7 @@ import dev.pando.storage.Scrub;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.internal.Failures;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.SegmentHeader;
@@ -111,7 +112,7 @@ public final class SegmentedLog implements LogStore {
             try {
                 decoded.add(new StoredLog.ConfigurationAt(entry.index(), Configuration.decode(entry.payload())));
             } catch (IllegalArgumentException e) {
-                throw new StorageException("Entry " + entry.index() + " cannot be read: " + e.getMessage(), e);
+                throw new StorageException("Entry " + entry.index() + " cannot be read: " + Failures.messageOf(e), e);
             }
         }
         return decoded;
@@ -182,7 +183,7 @@ public final class SegmentedLog implements LogStore {
     private void checkUsable() throws StorageException {
         IOException first = failure;
         if (first != null) {
-            throw new StorageException("The log is unusable after an earlier failure: " + first.getMessage(), first);
+            throw new StorageException("The log is unusable after an earlier failure: " + Failures.messageOf(first), first);
         }
         if (closed) {
             throw new StorageException("The log is closed.");

@@ -4,6 +4,7 @@ import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.transport.Packet;
+import dev.pando.transport.internal.Failures;
 import java.io.IOException;
 import java.util.List;
 
@@ -90,7 +91,7 @@ final class MembershipFrames {
         try {
             return Configuration.decode(encoded);
         } catch (IllegalArgumentException e) {
-            throw new WireFormatException("A configuration is not valid: " + e.getMessage(), e);
+            throw new WireFormatException("A configuration is not valid: " + Failures.messageOf(e), e);
         }
     }
 

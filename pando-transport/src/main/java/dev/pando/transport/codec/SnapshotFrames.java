@@ -5,6 +5,7 @@ import dev.pando.core.StoredLog.ConfigurationAt;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Packet;
+import dev.pando.transport.internal.Failures;
 import java.io.IOException;
 import java.util.List;
 
@@ -60,7 +61,7 @@ final class SnapshotFrames {
             ConfigurationAt latest = new ConfigurationAt(configurationIndex, Configuration.decode(configuration));
             return new SnapshotPoint(index, term, timeMs, latest, removed);
         } catch (IllegalArgumentException e) {
-            throw new WireFormatException("The snapshot's metadata is not valid: " + e.getMessage(), e);
+            throw new WireFormatException("The snapshot's metadata is not valid: " + Failures.messageOf(e), e);
         }
     }
 

@@ -10,6 +10,7 @@ import dev.pando.transport.codec.FrameBound;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
+import dev.pando.transport.internal.Failures;
 import dev.pando.transport.tcp.RateLimitedLog.Topic;
 import dev.pando.transport.tls.TlsErrors;
 import java.io.ByteArrayInputStream;
@@ -114,7 +115,7 @@ final class IncomingConnection implements HandshakeSlots.Pending {
                 serve(acceptor.accepted(connection, accepted.hello));
             }
         } catch (IOException e) {
-            LOG.debug("{} disconnected before completing the handshake: {}", remoteAddress, e.getMessage());
+            LOG.debug("{} disconnected before completing the handshake: {}", remoteAddress, Failures.messageOf(e));
         } catch (RuntimeException | Error e) {
             connection.failed(e);
         } finally {

@@ -10,6 +10,7 @@ import dev.pando.transport.codec.FrameBound;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
+import dev.pando.transport.internal.Failures;
 import dev.pando.transport.tls.TlsErrors;
 import java.io.EOFException;
 import java.io.IOException;
@@ -96,7 +97,7 @@ final class OutgoingConnection {
             }
             hosts = target.resolve();
         } catch (IllegalArgumentException | UnknownHostException e) {
-            return unreachable(String.valueOf(e.getMessage()));
+            return unreachable(Failures.messageOf(e));
         }
         String problem = "";
         for (int i = 0; i < hosts.size(); i++) {
@@ -112,7 +113,7 @@ final class OutgoingConnection {
                         + context.options().connectTimeout().toMillis() + " ms";
                 socket.close();
             } catch (IOException e) {
-                problem = String.valueOf(e.getMessage());
+                problem = Failures.messageOf(e);
                 socket.close();
             }
         }

@@ -1,6 +1,7 @@
 package dev.pando.transport.tcp;
 
 import dev.pando.transport.Address;
+import dev.pando.transport.internal.Failures;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -60,7 +61,7 @@ class Sockets {
     }
 
     private static IOException explain(Address address, IOException e) {
-        String cause = String.valueOf(e.getMessage());
+        String cause = Failures.messageOf(e);
         boolean isInUse = e instanceof BindException && cause.contains("in use");
         if (!isInUse) {
             return new IOException("Can't listen on " + address + ": " + cause + ". Choose another port.", e);

@@ -7,6 +7,7 @@ import dev.pando.transport.Packet;
 import dev.pando.transport.codec.FrameCodec;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.WireFormatException;
+import dev.pando.transport.internal.Failures;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -212,8 +213,8 @@ final class TcpConnection implements Connection {
     /** Ends the connection because the network or the peer broke it. */
     void lost(IOException e) {
         String detail = e instanceof EOFException
-                ? remoteAddress + ": " + e.getMessage()
-                : "The connection to " + remoteAddress + " broke: " + e.getMessage() + ".";
+                ? remoteAddress + ": " + Failures.messageOf(e)
+                : "The connection to " + remoteAddress + " broke: " + Failures.messageOf(e) + ".";
         end(CloseReason.Kind.LOST, detail);
     }
 

@@ -1,6 +1,7 @@
 package dev.pando.transport.tls;
 
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.internal.Failures;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -56,7 +57,7 @@ public final class Credentials {
             credentials = new Credentials(options, chain, key, authorities);
         } catch (GeneralSecurityException e) {
             throw new UnusableFileException(
-                    "The certificate in " + options.certificate() + " can't be used: " + e.getMessage()
+                    "The certificate in " + options.certificate() + " can't be used: " + Failures.messageOf(e)
                             + ". It is valid"
                             + " from " + chain.get(0).getNotBefore().toInstant() + " to "
                             + chain.get(0).getNotAfter().toInstant() + ".",
@@ -125,7 +126,7 @@ public final class Credentials {
             context.init(new KeyManager[] {key}, new TrustManager[] {trust}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This Java runtime does not support TLS 1.3: " + e.getMessage(), e);
+            throw new IllegalStateException("This Java runtime does not support TLS 1.3: " + Failures.messageOf(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.transport.tls;
 
+import dev.pando.transport.internal.Failures;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -110,7 +111,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         return new CertificateException(
                 "the peer's certificate, for " + PeerNames.of(first) + " and issued by '"
                         + first.getIssuerX500Principal() + "', is not signed by a certificate authority in " + file
-                        + ", or is not valid for this use (" + e.getMessage() + ")",
+                        + ", or is not valid for this use (" + Failures.messageOf(e) + ")",
                 e);
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.transport.tls;
 
+import dev.pando.transport.internal.Failures;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,7 +64,7 @@ record PemFile(Path path, ByteBuffer content) {
         } catch (AccessDeniedException e) {
             throw new UnusableFileException(path + " is not readable by this process: check its permissions.", e);
         } catch (IOException e) {
-            throw new UnusableFileException(path + " can't be read: " + e.getMessage() + ".", e);
+            throw new UnusableFileException(path + " can't be read: " + Failures.messageOf(e) + ".", e);
         }
     }
 
@@ -97,7 +98,7 @@ record PemFile(Path path, ByteBuffer content) {
         try {
             return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
         } catch (CertificateException e) {
-            throw new UnusableFileException(path + " has a certificate that can't be read: " + e.getMessage() + ".", e);
+            throw new UnusableFileException(path + " has a certificate that can't be read: " + Failures.messageOf(e) + ".", e);
         }
     }
 }

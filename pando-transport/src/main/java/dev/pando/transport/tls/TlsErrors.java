@@ -1,5 +1,6 @@
 package dev.pando.transport.tls;
 
+import dev.pando.transport.internal.Failures;
 import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 
@@ -13,10 +14,10 @@ public final class TlsErrors {
     public static String describe(SSLException failure) {
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException certificate) {
-                return String.valueOf(certificate.getMessage());
+                return Failures.messageOf(certificate);
             }
         }
-        String message = String.valueOf(failure.getMessage());
+        String message = Failures.messageOf(failure);
         // Newer JDKs put the alert's name in parentheses before this text.
         int alert = message.indexOf(ALERT);
         if (alert >= 0) {

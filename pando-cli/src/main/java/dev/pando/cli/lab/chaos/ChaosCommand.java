@@ -12,6 +12,7 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Failures;
 import dev.pando.cli.support.ShutdownHook;
 import java.io.IOException;
 import java.io.Writer;
@@ -311,7 +312,7 @@ public final class ChaosCommand implements Callable<Integer> {
         try {
             faultEnvironment.keepData(cluster.members());
         } catch (IOException | CommandException e) {
-            environment.err().println("pando chaos: could not keep all of the members' data: " + e.getMessage());
+            environment.err().println("pando chaos: could not keep all of the members' data: " + Failures.messageOf(e));
         }
     }
 

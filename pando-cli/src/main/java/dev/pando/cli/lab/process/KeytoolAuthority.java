@@ -2,6 +2,7 @@ package dev.pando.cli.lab.process;
 
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Failures;
 import dev.pando.transport.TlsOptions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +71,7 @@ public final class KeytoolAuthority {
                             store.getKey(name, PASSWORD.toCharArray()).getEncoded()));
         } catch (GeneralSecurityException e) {
             throw new CommandException(
-                    ExitCode.FAILED, "cannot read the certificates generated for --tls: " + e.getMessage(), e);
+                    ExitCode.FAILED, "cannot read the certificates generated for --tls: " + Failures.messageOf(e), e);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.checksum.Checksum;
+import dev.pando.storage.internal.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -129,7 +130,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
                     new SnapshotPoint(in.getLong(INDEX_AT), in.getLong(TERM_AT), in.getLong(TIME_AT), at, removed);
             return new SnapshotHeader(in.getLong(GROUP_AT), in.getLong(ID_AT), point);
         } catch (IllegalArgumentException e) {
-            throw new StorageException(path + " cannot be read: " + e.getMessage(), e);
+            throw new StorageException(path + " cannot be read: " + Failures.messageOf(e), e);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.internal.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -151,7 +152,7 @@ public final class SnapshotInput implements AutoCloseable {
                 throw corrupt("the decompressed chunk does not have the length stated in its header.");
             }
         } catch (DataFormatException e) {
-            throw corrupt("the chunk cannot be decompressed: " + e.getMessage() + ".");
+            throw corrupt("the chunk cannot be decompressed: " + Failures.messageOf(e) + ".");
         }
         return ByteBuffer.wrap(inflated, 0, contentLength);
     }

@@ -8,6 +8,7 @@ import dev.pando.storage.Notices;
 import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.internal.Failures;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotInput;
 import dev.pando.storage.snapshot.format.SnapshotNames;
@@ -170,7 +171,7 @@ public final class IncomingSnapshot {
 
     private void checkUsable() throws StorageException {
         if (failure != null) {
-            throw new StorageException("The snapshot transfer failed earlier: " + failure.getMessage(), failure);
+            throw new StorageException("The snapshot transfer failed earlier: " + Failures.messageOf(failure), failure);
         }
         if (closed) {
             throw new StorageException("The partially received snapshot was closed or discarded.");

@@ -3,6 +3,7 @@ package dev.pando.storage.wal.format;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.storage.UnknownFormatException;
+import dev.pando.storage.internal.Failures;
 import java.nio.file.Path;
 
 /**
@@ -28,7 +29,7 @@ public final class ProtocolLevelCheck {
                 level = Math.max(level, Configuration.decode(entry.payload()).level());
             } catch (IllegalArgumentException e) {
                 throw new UnknownFormatException("Entry " + entry.index() + " in " + log + " cannot be read. "
-                        + e.getMessage() + " Run the version of Pando that wrote it, or a newer one.");
+                        + Failures.messageOf(e) + " Run the version of Pando that wrote it, or a newer one.");
             }
         }
         if (level > highest) {
