@@ -133,9 +133,11 @@ public interface Log {
 
     /**
      * Returns a publisher of the entries that {@link #listen(long)} would deliver. Each subscriber starts at
-     * {@code fromIndex} and receives as many entries as it requests.
+     * {@code fromIndex} and receives as many entries as it requests. The stream never completes; it fails when the
+     * member stops. A subscriber that throws is cancelled.
      *
-     * @param executor runs the subscriber's methods, one signal at a time
+     * @param executor runs the subscriber's methods, one signal at a time. If it rejects the first task, is shut down
+     *     or keeps rejecting, {@code onError} receives the rejection on the thread that submitted the task
      */
     Flow.Publisher<Entry> publisher(long fromIndex, Executor executor);
 }

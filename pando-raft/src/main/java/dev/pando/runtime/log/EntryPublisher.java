@@ -4,6 +4,7 @@ import dev.pando.Entry;
 import dev.pando.core.entry.LogEntry;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Flow;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes committed entries as a {@link Flow.Publisher}. Every subscriber starts at the same index, controls its own
- * demand, and is signalled on the given executor.
+ * demand, and is signalled on the given executor. Rule numbers refer to the Reactive Streams specification 1.0.4.
  */
 public final class EntryPublisher implements Flow.Publisher<Entry> {
     private static final int BUFFER_BYTES = 256 << 10;
@@ -33,17 +34,20 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
 
     @Override
     public void subscribe(Flow.Subscriber<? super Entry> subscriber) {
-        new Subscription(subscriber).begin();
+        new Subscription(Objects.requireNonNull(subscriber, "subscriber")).begin();
     }
 
     /** One subscriber's subscription. At most one task on the executor signals the subscriber at a time. */
     private final class Subscription implements Flow.Subscription, EntryDispatcher.Sink {
-        private final Flow.Subscriber<? super Entry> subscriber;
         private final EntryDispatcher.Feed feed;
 
         // Guarded by this.
         private final ArrayDeque<Entry> buffer = new ArrayDeque<>();
         private long demand;
+
+        /** Null once the subscription is over, so that the subscriber can be garbage collected (rule 3.13). */
+        private Flow.@Nullable Subscriber<? super Entry> subscriber;
+
         private boolean running = true; // until onSubscribe was called
 
         /** Consecutive rejections by the executor. Owned by the running task. */
@@ -55,7 +59,9 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
          */
         private long owedCredit;
 
-        private boolean over;
+        /** Whether the subscriber has thrown. Tells its exception from a rejection if the executor runs tasks inline. */
+        private volatile boolean hasThrown;
+
         private boolean ending;
         private @Nullable Throwable failure;
 
@@ -66,25 +72,35 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
 
         void begin() {
             try {
-                executor.execute(() -> {
-                    subscriber.onSubscribe(this);
-                    drain();
-                });
+                executor.execute(this::start);
             } catch (RuntimeException e) {
-                cancel();
-                throw e;
+                if (hasThrown) {
+                    throw e;
+                }
+                abort(e);
+                start(); // on this thread: subscribe() reports a rejection by onError (rule 1.9)
+                return;
             }
             feed.credit(BUFFER_BYTES);
         }
 
+        private void start() {
+            try {
+                Objects.requireNonNull(subscriber()).onSubscribe(this);
+            } catch (RuntimeException | Error e) {
+                subscriberFailed();
+                throw e;
+            }
+            drain();
+        }
+
         @Override
         public void request(long n) {
-            synchronized (this) {
-                if (n <= 0) {
-                    ending = true;
-                    failure =
-                            new IllegalArgumentException("A subscriber must request at least 1 entry, not " + n + ".");
-                } else {
+            if (n <= 0) {
+                abort(new IllegalArgumentException(
+                        "A subscriber must request at least 1 entry, not " + n + " (Reactive Streams rule 3.9)."));
+            } else {
+                synchronized (this) {
                     demand = demand + n < 0 ? Long.MAX_VALUE : demand + n;
                 }
             }
@@ -94,15 +110,35 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
         @Override
         public void cancel() {
             synchronized (this) {
-                over = true;
+                subscriber = null;
                 buffer.clear();
             }
             feed.close();
         }
 
+        /** Makes the error the next signal, ahead of any buffered entries. */
+        private synchronized void abort(Throwable cause) {
+            buffer.clear();
+            ending = true;
+            failure = cause;
+        }
+
+        /** Cancels the subscription of a subscriber that threw (rule 2.13). */
+        private void subscriberFailed() {
+            hasThrown = true;
+            cancel();
+        }
+
+        private synchronized Flow.@Nullable Subscriber<? super Entry> subscriber() {
+            return subscriber;
+        }
+
         @Override
         public void accept(List<LogEntry> entries) {
             synchronized (this) {
+                if (ending || subscriber == null) {
+                    return;
+                }
                 for (LogEntry entry : entries) {
                     buffer.add(new Entry(entry));
                 }
@@ -123,7 +159,7 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
 
         private void wake() {
             synchronized (this) {
-                if (running || over) {
+                if (running || subscriber == null) {
                     return;
                 }
                 running = true;
@@ -135,17 +171,22 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
             try {
                 executor.execute(this::drain);
             } catch (RuntimeException e) {
-                rejected();
+                if (hasThrown) {
+                    throw e;
+                }
+                rejected(e);
             }
         }
 
         /**
-         * Retries later, since the executor may be full only briefly. Cancels if it is shut down or keeps rejecting.
+         * Retries later, since the executor may be full only briefly. Fails the subscription if the executor is shut
+         * down or keeps rejecting (rule 1.4).
          */
-        private void rejected() {
+        private void rejected(RuntimeException rejection) {
             boolean isGone = executor instanceof ExecutorService service && service.isShutdown();
             if (isGone || ++rejections == MAX_REJECTIONS) {
-                cancel();
+                abort(rejection);
+                drain(); // on this thread: the executor cannot deliver the error
             } else if (!delivery.postpone(RETRY_NANOS, this::submit)) {
                 drain(); // on this thread: the dispatcher has ended and cannot retry
             }
@@ -153,41 +194,45 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
 
         private void drain() {
             rejections = 0;
-            for (Entry next = take(); next != null; next = take()) {
-                subscriber.onNext(next);
-                owedCredit += next.encoded().length();
-                if (owedCredit >= BUFFER_BYTES / 2) {
-                    feed.credit(owedCredit);
-                    owedCredit = 0;
+            Flow.Subscriber<? super Entry> target = subscriber();
+            if (target == null) {
+                return;
+            }
+            try {
+                for (Entry next = take(target); next != null; next = take(target)) {
+                    target.onNext(next);
+                    owedCredit += next.encoded().length();
+                    if (owedCredit >= BUFFER_BYTES / 2) {
+                        feed.credit(owedCredit);
+                        owedCredit = 0;
+                    }
                 }
+            } catch (RuntimeException | Error e) {
+                subscriberFailed();
+                throw e;
             }
         }
 
-        /** Returns the next entry to deliver, or null if there is nothing to do now. */
-        private @Nullable Entry take() {
+        /** Returns the next entry to deliver, or null if there is nothing to do now. Signals the end of the stream. */
+        private @Nullable Entry take(Flow.Subscriber<? super Entry> target) {
             Throwable cause;
             synchronized (this) {
-                if (over) {
-                    running = false;
-                    return null;
-                }
-                boolean invalid = failure instanceof IllegalArgumentException;
-                if (!invalid && demand > 0 && !buffer.isEmpty()) {
+                if (demand > 0 && !buffer.isEmpty()) {
                     demand--;
                     return buffer.poll();
                 }
-                if (!ending || !(invalid || buffer.isEmpty())) {
+                if (subscriber == null || !ending || !buffer.isEmpty()) {
                     running = false;
                     return null;
                 }
-                over = true;
+                subscriber = null;
                 cause = failure;
             }
             feed.close();
             if (cause == null) {
-                subscriber.onComplete();
+                target.onComplete();
             } else {
-                subscriber.onError(cause);
+                target.onError(cause);
             }
             return null;
         }
