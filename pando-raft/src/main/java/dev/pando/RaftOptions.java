@@ -357,7 +357,9 @@ public final class RaftOptions {
      * never removed. The time is at least ten election timeouts, and the timer restarts when the leader changes.
      */
     public RaftOptions removeSilentAfter(Duration silence) {
-        require(Timeouts.toMillis(silence) >= 1, "The timeout for removing unresponsive members must be at least 1 ms.");
+        require(
+                Timeouts.toMillis(silence) >= 1,
+                "The timeout for removing unresponsive members must be at least 1 ms.");
         return with(b -> b.removeSilentAfter = silence);
     }
 

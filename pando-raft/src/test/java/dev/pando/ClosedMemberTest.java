@@ -109,8 +109,8 @@ final class ClosedMemberTest {
             calls.put("remove", () -> member.remove(new MemberId(1, 2)));
             calls.put("transfer", member::transferLeadership);
             calls.put("leave", member::leave);
-            SoftAssertions.assertSoftly(softly -> calls.forEach((name, call) ->
-                    softly.assertThatThrownBy(call).as(name).hasMessageContaining(cause.getMessage())));
+            SoftAssertions.assertSoftly(softly -> calls.forEach(
+                    (name, call) -> softly.assertThatThrownBy(call).as(name).hasMessageContaining(cause.getMessage())));
         }
     }
 }

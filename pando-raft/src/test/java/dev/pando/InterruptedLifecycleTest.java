@@ -93,7 +93,9 @@ final class InterruptedLifecycleTest {
             CompletableFuture<Throwable> failure = new CompletableFuture<>();
             CompletableFuture<Boolean> status = new CompletableFuture<>();
             Thread joiner = new Thread(() -> {
-                try (Member unused = at("1").join(":0", List.of("127.0.0.1:" + silent.getLocalPort()))) {
+                try {
+                    at("1").join(":0", List.of("127.0.0.1:" + silent.getLocalPort()))
+                            .close();
                     failure.complete(null);
                 } catch (RuntimeException e) {
                     failure.complete(e);
@@ -101,7 +103,10 @@ final class InterruptedLifecycleTest {
                 status.complete(Thread.interrupted());
             });
             joiner.start();
-            try (Socket unused = silent.accept()) {
+            try (Socket connection = silent.accept()) {
+                assertThat(connection.getInputStream().read())
+                        .as("the handshake's first byte")
+                        .isNotNegative();
                 joiner.interrupt();
                 assertThat(failure.join()).isInstanceOf(InterruptedOperationException.class);
                 assertThat(status.join()).isTrue();

@@ -186,7 +186,10 @@ final class NullArgumentsTest {
         Map<Class<?>, Object> samples = Map.ofEntries(
                 entry(long.class, 1L),
                 entry(Object.class, ":0"),
-                entry(String.class, Map.of("memberMark", TlsOptions.MEMBER, "expectedName", "member").getOrDefault(parameter.getName(), ":0")),
+                entry(
+                        String.class,
+                        Map.of("memberMark", TlsOptions.MEMBER, "expectedName", "member")
+                                .getOrDefault(parameter.getName(), ":0")),
                 entry(byte[].class, new byte[1]),
                 entry(Duration.class, Duration.ofSeconds(1)),
                 entry(Path.class, dir.resolve("file")),

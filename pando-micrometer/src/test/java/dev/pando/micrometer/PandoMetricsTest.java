@@ -2,6 +2,7 @@ package dev.pando.micrometer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import dev.pando.Member;
 import dev.pando.Raft;
@@ -28,6 +29,21 @@ final class PandoMetricsTest {
 
     private Member seed() {
         return Raft.options().dataDir(dir.resolve("seed")).start(":0");
+    }
+
+    @Test
+    void aNullArgumentFailsAtOnce() {
+        try (Member member = seed()) {
+            assertThatNullPointerException()
+                    .isThrownBy(() -> new PandoMetrics(null))
+                    .withMessage("member");
+            assertThatNullPointerException()
+                    .isThrownBy(() -> new PandoMetrics(member, null))
+                    .withMessage("more");
+            assertThatNullPointerException()
+                    .isThrownBy(() -> new PandoMetrics(member).bindTo(null))
+                    .withMessage("registry");
+        }
     }
 
     /** Returns when all that watched the member's roster before have heard of so many voters. */

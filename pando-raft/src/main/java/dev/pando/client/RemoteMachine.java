@@ -42,8 +42,7 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
 
     @Override
     public CompletableFuture<R> submitAsync(C command) {
-        CompletableFuture<byte[]> outcome =
-                client.submitAsync(type.id(), Commands.encode(type, command));
+        CompletableFuture<byte[]> outcome = client.submitAsync(type.id(), Commands.encode(type, command));
         return decoded(outcome, bytes -> result(type, bytes), Runnable::run);
     }
 
@@ -60,8 +59,7 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
 
     @Override
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
-        CompletableFuture<byte[]> encoded =
-                client.readAsync(type, Commands.encode(type, query), consistency);
+        CompletableFuture<byte[]> encoded = client.readAsync(type, Commands.encode(type, query), consistency);
         return decoded(encoded, type.results()::decode, client.callbacks());
     }
 

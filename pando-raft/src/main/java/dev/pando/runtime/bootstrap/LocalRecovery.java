@@ -145,7 +145,8 @@ public final class LocalRecovery implements Recovery {
             return new Recovered(cluster, aside);
         } catch (IOException e) {
             throw new StorageFailedException(
-                    "The member's data could not be recovered: " + Failures.messageOf(e) + " Check the disk, then try again.",
+                    "The member's data could not be recovered: " + Failures.messageOf(e)
+                            + " Check the disk, then try again.",
                     e);
         }
     }

@@ -164,7 +164,9 @@ public final class LocalLog implements Log {
             boolean anySent = appends.stream().anyMatch(append -> !append.withdraw());
             if (anySent && e instanceof RaftException raft && !raft.mayHaveTakenEffect()) {
                 throw new OutcomeUnknownException(
-                        "Some of the payloads were sent and may be committed, each at most once: " + Failures.messageOf(e), e);
+                        "Some of the payloads were sent and may be committed, each at most once: "
+                                + Failures.messageOf(e),
+                        e);
             }
             throw e;
         }

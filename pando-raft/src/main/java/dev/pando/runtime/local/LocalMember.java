@@ -201,7 +201,8 @@ public final class LocalMember implements Member {
         CompletableFuture<Long> opened = proxy.open(session, ttlMs);
         waiters.add(
                 opened,
-                () -> opened.completeExceptionally(Failures.closed("The member is closed. Use another member.", stopCause())));
+                () -> opened.completeExceptionally(
+                        Failures.closed("The member is closed. Use another member.", stopCause())));
         return opened.thenApply(index -> new LocalClientSession(this, session, index));
     }
 

@@ -167,8 +167,7 @@ final class PacketRouter {
                     ? new Packet.Left(request.requestId())
                     : new Packet.Refused(
                             request.requestId(),
-                            new Packet.Refusal(
-                                    Packet.Refusal.Code.INVALID, null, Failures.messageOf(failure)));
+                            new Packet.Refusal(Packet.Refusal.Code.INVALID, null, Failures.messageOf(failure)));
             connection.send(node.group(), response);
         });
     }

@@ -29,11 +29,18 @@ final class ConfiguredOptions {
         if (properties.insecure()) {
             options = options.insecure();
         }
-        set("tls", properties.tls(), (o, tls) -> o.tls(tls.certificate(), tls.key(), tls.authorities()));
+        set("tls", properties.tls(), ConfiguredOptions::withTls);
         if (properties.readReplica()) {
             options = options.readReplica();
         }
         return options;
+    }
+
+    private static RaftOptions withTls(RaftOptions options, PandoProperties.Tls tls) {
+        if (tls.certificate() == null || tls.key() == null || tls.authorities() == null) {
+            throw new IllegalArgumentException("TLS needs three files. Set certificate, key and authorities.");
+        }
+        return options.tls(tls.certificate(), tls.key(), tls.authorities());
     }
 
     private <T> void set(String name, @Nullable T value, BiFunction<RaftOptions, T, RaftOptions> change) {

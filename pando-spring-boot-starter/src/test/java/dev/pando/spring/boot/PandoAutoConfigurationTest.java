@@ -138,6 +138,17 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    void aMissingTlsFileIsRejectedByThePropertyName() {
+        application()
+                .withPropertyValues("pando.found=true", "pando.tls.certificate=member.pem")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .rootCause()
+                        .isInstanceOfSatisfying(
+                                InvalidConfigurationPropertyValueException.class,
+                                refusal -> assertThat(refusal.getName()).isEqualTo("pando.tls")));
+    }
+
+    @Test
     void theMemberIsMeasured() {
         application()
                 .withConfiguration(AutoConfigurations.of(

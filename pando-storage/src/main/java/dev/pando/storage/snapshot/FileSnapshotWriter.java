@@ -64,7 +64,8 @@ final class FileSnapshotWriter implements SnapshotStore.Writer {
 
     private void checkUsable() throws IOException {
         if (failure != null) {
-            throw new StorageException("An earlier write of this snapshot failed: " + Failures.messageOf(failure), failure);
+            throw new StorageException(
+                    "An earlier write of this snapshot failed: " + Failures.messageOf(failure), failure);
         }
         if (done) {
             throw new StorageException("The snapshot writer is already finished or closed.");

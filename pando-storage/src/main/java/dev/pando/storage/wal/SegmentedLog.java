@@ -183,7 +183,8 @@ public final class SegmentedLog implements LogStore {
     private void checkUsable() throws StorageException {
         IOException first = failure;
         if (first != null) {
-            throw new StorageException("The log is unusable after an earlier failure: " + Failures.messageOf(first), first);
+            throw new StorageException(
+                    "The log is unusable after an earlier failure: " + Failures.messageOf(first), first);
         }
         if (closed) {
             throw new StorageException("The log is closed.");

@@ -98,7 +98,8 @@ record PemFile(Path path, ByteBuffer content) {
         try {
             return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
         } catch (CertificateException e) {
-            throw new UnusableFileException(path + " has a certificate that can't be read: " + Failures.messageOf(e) + ".", e);
+            throw new UnusableFileException(
+                    path + " has a certificate that can't be read: " + Failures.messageOf(e) + ".", e);
         }
     }
 }
