@@ -59,7 +59,7 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
          */
         private long owedCredit;
 
-        /** Whether the subscriber has thrown. Tells its exception from a rejection if the executor runs tasks inline. */
+        /** Whether the subscriber has thrown. With an inline executor, that would look like a rejection. */
         private volatile boolean hasThrown;
 
         private boolean ending;
