@@ -69,6 +69,7 @@
     <archunit.version>1.4.1</archunit.version>
     <bouncycastle.version>1.84</bouncycastle.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <reactive-streams.version>1.0.4</reactive-streams.version>
     <playwright.version>1.64.0</playwright.version>
 
     <!-- 2.42.0 is the last Error Prone that runs on JDK 17. -->
@@ -229,6 +230,11 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer-junit</artifactId>
         <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams-tck-flow</artifactId>
+        <version>${reactive-streams.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

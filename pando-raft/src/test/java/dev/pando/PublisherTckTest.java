@@ -1,0 +1,150 @@
+package dev.pando;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Flow;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+import org.reactivestreams.tck.TestEnvironment;
+import org.reactivestreams.tck.flow.FlowPublisherVerification;
+import org.testng.SkipException;
+
+/**
+ * Runs the Reactive Streams TCK against {@link Log#publisher} of a real member. The TCK is written for TestNG; this
+ * class calls its test methods from JUnit, so that a skipped rule fails the build. Only the rules for which the TCK has
+ * no test ({@code untested_}) may be skipped.
+ */
+final class PublisherTckTest {
+    /** How long to wait for an expected signal. Only a failing test waits this long. */
+    private static final long SIGNAL_TIMEOUT_MS = 30_000;
+
+    /** How long to watch for a signal that must not come. A slow host can only make such a check pass. */
+    private static final long NO_SIGNAL_MS = 50;
+
+    /** How long a cancelled subscriber may stay reachable. */
+    private static final long RELEASE_MS = 1_000;
+
+    /** More entries than any test of the TCK consumes. */
+    private static final int ENTRIES = 1_000;
+
+    private final ExecutorService executor = Executors.newFixedThreadPool(4);
+    private Member running;
+    private Member closed;
+
+    @BeforeEach
+    void start(@TempDir Path dir) {
+        running = Raft.options().dataDir(dir).start(":0");
+        running.log().appendAll(Collections.nCopies(ENTRIES, new byte[1]));
+        closed = Raft.options().ephemeral().start(":0");
+        closed.close();
+    }
+
+    @AfterEach
+    void stop() {
+        running.close();
+        executor.shutdownNow();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> thePublisherFollowsEveryRule() {
+        List<Method> rules = Arrays.stream(Verification.class.getMethods())
+                .filter(method -> method.isAnnotationPresent(org.testng.annotations.Test.class))
+                .sorted(Comparator.comparing(Method::getName))
+                .toList();
+        assertThat(rules).hasSize(38);
+        return rules.stream().map(rule -> dynamicTest(rule.getName(), () -> verify(rule)));
+    }
+
+    private void verify(Method rule) throws Throwable {
+        TestEnvironment environment = new TestEnvironment(SIGNAL_TIMEOUT_MS, NO_SIGNAL_MS, NO_SIGNAL_MS);
+        Verification verification = new Verification(environment);
+        verification.setUp();
+        try {
+            rule.invoke(verification);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof SkipException && rule.getName().startsWith("untested_")) {
+                abort("The TCK has no test for this rule.");
+            }
+            throw e.getCause();
+        }
+        environment.verifyNoAsyncErrorsNoDelay(); // errors that the TCK recorded on other threads
+    }
+
+    private final class Verification extends FlowPublisherVerification<Entry> {
+        Verification(TestEnvironment environment) {
+            super(environment, RELEASE_MS);
+        }
+
+        @Override
+        public Flow.Publisher<Entry> createFlowPublisher(long elements) {
+            Flow.Publisher<Entry> endless = running.log().publisher(1, executor);
+            return subscriber -> endless.subscribe(subscriber == null ? null : new Prefix(subscriber, elements));
+        }
+
+        @Override
+        public Flow.Publisher<Entry> createFailedFlowPublisher() {
+            return closed.log().publisher(1, executor);
+        }
+    }
+
+    /**
+     * Ends the endless log after a number of entries, because the TCK needs finite streams. The TCK's subscriber gets
+     * the publisher's own subscription, so demand, cancellation and the order of signals are the publisher's.
+     */
+    private static final class Prefix implements Flow.Subscriber<Entry> {
+        private final Flow.Subscriber<? super Entry> subscriber;
+        private Flow.Subscription subscription;
+        private long left;
+
+        Prefix(Flow.Subscriber<? super Entry> subscriber, long entries) {
+            this.subscriber = subscriber;
+            this.left = entries;
+        }
+
+        @Override
+        public void onSubscribe(Flow.Subscription begun) {
+            subscription = begun;
+            subscriber.onSubscribe(begun);
+            completeIfDone();
+        }
+
+        @Override
+        public void onNext(Entry entry) {
+            left--;
+            subscriber.onNext(entry);
+            completeIfDone();
+        }
+
+        private void completeIfDone() {
+            if (left == 0) {
+                subscription.cancel();
+                subscriber.onComplete();
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            subscriber.onError(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            subscriber.onComplete();
+        }
+    }
+}
