@@ -4,6 +4,7 @@ import dev.pando.backup.BackupReader;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
@@ -16,13 +17,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a member. Instances are immutable: each setter returns a modified copy. The defaults suit a
- * local network. A setter rejects an invalid value immediately, with a message that gives the reason.
+ * local network. A setter rejects an invalid value immediately, with a message that gives the reason. A
+ * timeout of a century or more, such as {@code ChronoUnit.FOREVER.getDuration()}, means no timeout.
  */
 public final class RaftOptions {
     static final RaftOptions DEFAULT = new RaftOptions(new Builder());
@@ -84,6 +88,8 @@ public final class RaftOptions {
      *
      * @param listen the address to listen on, as {@code host:port}. {@code :port} means loopback, or all interfaces if
      *     {@link #tls} or {@link #insecure()} is set. Port 0 picks a free port
+     * @throws InterruptedOperationException if the thread is interrupted, here and in {@link #join}, {@link #resume}
+     *     and {@link #restore}. The port and the data directory are free, and the interrupt status stays set
      * @throws StartException if the address or a TLS file is unusable
      * @throws InvalidDataException if the data directory is unusable
      */
@@ -138,6 +144,7 @@ public final class RaftOptions {
      * @param lost the id of the member to replace, from {@link Member#roster}
      */
     public RaftOptions replaces(MemberId lost) {
+        Objects.requireNonNull(lost, "lost");
         return with(b -> b.replaces = lost);
     }
 
@@ -152,6 +159,7 @@ public final class RaftOptions {
      *     already holds a member or is unusable. If writing to the directory failed, empty it before retrying
      */
     public Member restore(String listen, Path backup) {
+        Objects.requireNonNull(backup, "backup");
         return MemberLauncher.restore(this, listen, new BackupReader.Source() {
             @Override
             public InputStream open() throws IOException {
@@ -185,6 +193,7 @@ public final class RaftOptions {
      * Sets the directory that holds the member's data. Default: {@code pando-data/PORT} under the working directory.
      */
     public RaftOptions dataDir(Path directory) {
+        Objects.requireNonNull(directory, "directory");
         return with(b -> {
             b.dataDir = directory;
             b.ephemeral = false;
@@ -205,6 +214,7 @@ public final class RaftOptions {
      * host name resolves to; set this option if other hosts cannot reach that address.
      */
     public RaftOptions advertise(String address) {
+        Objects.requireNonNull(address, "address");
         Address parsed = Address.parse(address);
         require(
                 !parsed.host().isEmpty() && parsed.port() > 0,
@@ -239,6 +249,7 @@ public final class RaftOptions {
 
     /** Like {@link #tls(Path, Path, Path)}, with additional TLS settings. */
     public RaftOptions tls(TlsOptions options) {
+        Objects.requireNonNull(options, "options");
         require(!insecure, CONTRADICTION);
         return with(b -> b.tls = options);
     }
@@ -249,7 +260,7 @@ public final class RaftOptions {
      * before changing it; otherwise {@link Consistency#LEASE} reads may be stale until all members have the new value.
      */
     public RaftOptions electionTimeout(Duration timeout) {
-        long ms = timeout.toMillis();
+        long ms = TimeUnit.MILLISECONDS.convert(Objects.requireNonNull(timeout, "timeout"));
         require(ms >= 50 && ms <= 60_000, "The election timeout must be 50 ms to 1 min, but was " + ms + " ms.");
         return with(b -> b.electionTimeoutMs = (int) ms);
     }
@@ -264,7 +275,7 @@ public final class RaftOptions {
 
     /** Sets the timeout of {@link Log#append(byte[])} and {@link Sync#barrier()}. Default: 30 s. */
     public RaftOptions appendTimeout(Duration timeout) {
-        require(timeout.toMillis() >= 1, "The append timeout must be at least 1 ms.");
+        require(Timeouts.toMillis(timeout) >= 1, "The append timeout must be at least 1 ms.");
         return with(b -> b.appendTimeout = timeout);
     }
 
@@ -274,7 +285,7 @@ public final class RaftOptions {
      * timeout.
      */
     public RaftOptions joinTimeout(Duration timeout) {
-        require(timeout.toMillis() >= 1, "The join timeout must be at least 1 ms.");
+        require(Timeouts.toMillis(timeout) >= 1, "The join timeout must be at least 1 ms.");
         return with(b -> b.joinTimeout = timeout);
     }
 
@@ -346,7 +357,9 @@ public final class RaftOptions {
      * never removed. The time is at least ten election timeouts, and the timer restarts when the leader changes.
      */
     public RaftOptions removeSilentAfter(Duration silence) {
-        require(silence.toMillis() >= 1, "The timeout for removing unresponsive members must be at least 1 ms.");
+        require(
+                Timeouts.toMillis(silence) >= 1,
+                "The timeout for removing unresponsive members must be at least 1 ms.");
         return with(b -> b.removeSilentAfter = silence);
     }
 
@@ -390,11 +403,13 @@ public final class RaftOptions {
      * snapshot and at least 64 MiB.
      */
     public RaftOptions compaction(CompactionPolicy policy) {
+        Objects.requireNonNull(policy, "policy");
         return with(b -> b.compaction = policy);
     }
 
     /** Sets the factory for the member's threads. Default: daemon threads named {@code pando-PORT-...}. */
     public RaftOptions threadFactory(ThreadFactory factory) {
+        Objects.requireNonNull(factory, "factory");
         return with(b -> b.threadFactory = factory);
     }
 

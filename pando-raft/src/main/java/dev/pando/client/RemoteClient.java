@@ -24,8 +24,10 @@ import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.Interrupts;
 import dev.pando.internal.QueryOutcome;
 import dev.pando.internal.ThreadEventLoop;
+import dev.pando.internal.Timeouts;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
@@ -104,7 +106,9 @@ public final class RemoteClient implements PandoClient {
      * @throws dev.pando.NoLeaderException if no member responds within the timeout
      */
     public static RemoteClient overTcp(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
-        KnownAddresses addresses = new KnownAddresses(via);
+        KnownAddresses addresses = new KnownAddresses(List.copyOf(via));
+        Objects.requireNonNull(timeout, "timeout");
+        Interrupts.check("the client connected");
         TcpOptions options = TcpOptions.builder().tls(tls).build();
         return connect(addresses, timeout, new TcpTransport(options), new SecureRandom());
     }
@@ -117,8 +121,7 @@ public final class RemoteClient implements PandoClient {
             KnownAddresses addresses, Duration timeout, Transport transport, RandomGenerator random) {
         RemoteClient client = new RemoteClient(addresses, transport, random);
         try {
-            client.maxEntryBytes = await(
-                            client.engine.connect(TimeUnit.NANOSECONDS.convert(timeout)), "a connection to a member")
+            client.maxEntryBytes = await(client.engine.connect(Timeouts.toNanos(timeout)), "a connection to a member")
                     .maxEntryBytes();
             return client;
         } catch (Throwable failure) {
@@ -171,6 +174,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
+        Objects.requireNonNull(type, "type");
         return new RemoteMachine<>(type, this);
     }
 
@@ -251,6 +255,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Backup backup(OutputStream out) throws IOException {
         guards.tails.check();
+        Objects.requireNonNull(out, "out");
         ClusterId cluster = status().cluster();
         long last = await(engine.readIndex(STATUS_TIMEOUT_NANOS), "the commit index");
         BackupWriter writer = new BackupWriter(out, cluster);
@@ -377,10 +382,10 @@ public final class RemoteClient implements PandoClient {
         limiter.close();
         CompletableFuture<?> ended = engine.close(null);
         if (Thread.currentThread() != loop.thread()) {
-            awaitShutdown(ended);
+            Interrupts.runUninterruptibly(() -> awaitShutdown(ended));
         }
         callbacks.close();
-        transport.close();
+        Interrupts.runUninterruptibly(transport::close);
     }
 
     private void acquireCapacity(ClientAppend append, long timeoutNanos) {
@@ -456,17 +461,13 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Waits for the engine to shut down and its thread to end, which takes half a second at most. */
-    private void awaitShutdown(CompletableFuture<?> ended) {
+    private void awaitShutdown(CompletableFuture<?> ended) throws InterruptedException {
         try {
-            try {
-                ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            } catch (ExecutionException | TimeoutException e) {
-                LOG.warn("The client did not shut down cleanly.", e);
-            }
-            loop.thread().join(SHUTDOWN_TIMEOUT_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("The client did not shut down cleanly.", e);
         }
+        loop.thread().join(SHUTDOWN_TIMEOUT_MS);
     }
 
     private void checkOpen() {

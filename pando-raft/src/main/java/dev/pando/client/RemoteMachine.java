@@ -5,13 +5,14 @@ import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.Commands;
 import dev.pando.internal.QueryFailures;
 import dev.pando.internal.QueryOutcome;
+import dev.pando.internal.Timeouts;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** A {@link Machine} handle that accesses a cluster's state machine through a client. Thread-safe. */
@@ -36,17 +37,16 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
 
     @Override
     public R submit(C command, Duration timeout) {
-        return submit(command, TimeUnit.NANOSECONDS.convert(timeout));
+        return submit(command, Timeouts.toNanos(timeout));
     }
 
     private R submit(C command, long timeoutNanos) {
-        return result(type, client.submit(type, type.commands().encode(command), timeoutNanos));
+        return result(type, client.submit(type, Commands.encode(type, command), timeoutNanos));
     }
 
     @Override
     public CompletableFuture<R> submitAsync(C command) {
-        CompletableFuture<byte[]> outcome =
-                client.submitAsync(type, type.commands().encode(command));
+        CompletableFuture<byte[]> outcome = client.submitAsync(type, Commands.encode(type, command));
         return decoded(outcome, bytes -> result(type, bytes), Runnable::run, client.guards().machineFutures);
     }
 
@@ -64,7 +64,12 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
     @Override
     public CompletableFuture<R> readAsync(C query, Consistency consistency) {
         return readAsync(
-                type, query, consistency, encoded -> client.readAsync(type, encoded, consistency), client.callbacks(), client.guards().machineFutures);
+                type,
+                query,
+                consistency,
+                encoded -> client.readAsync(type, encoded, consistency),
+                client.callbacks(),
+                client.guards().machineFutures);
     }
 
     /**
@@ -77,7 +82,8 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
             C query,
             Consistency consistency,
             Function<byte[], CompletableFuture<QueryOutcome>> send,
-            Executor executor, BlockingGuard guard) {
+            Executor executor,
+            BlockingGuard guard) {
         checkRead(query, consistency);
         byte[] encoded;
         try {
@@ -106,8 +112,8 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
         return CommandOutcome.decode(outcome, type.results()).get();
     }
 
-    static <R> CompletableFuture<R> decoded(
-            CompletableFuture<byte[]> encoded, Function<byte[], R> decoder, Executor executor) {
+    static <E, R> CompletableFuture<R> decoded(
+            CompletableFuture<E> encoded, Function<E, R> decoder, Executor executor) {
         return decoded(encoded, decoder, executor, BlockingGuard.NONE);
     }
 

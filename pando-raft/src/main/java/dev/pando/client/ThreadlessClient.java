@@ -8,6 +8,7 @@ import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
 import dev.pando.transport.Transport;
 import java.util.List;
@@ -67,7 +68,8 @@ public final class ThreadlessClient {
                 query,
                 consistency,
                 bytes -> engine.query(type, bytes, consistency, Long.MAX_VALUE),
-                Runnable::run, BlockingGuard.NONE);
+                Runnable::run,
+                BlockingGuard.NONE);
     }
 
     /**

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.pando.Codec;
+import dev.pando.internal.Failures;
 import java.io.IOException;
-import java.util.Objects;
 
 /**
  * A codec that encodes values as JSON with Jackson. The application must add {@code jackson-databind} itself; Pando
@@ -55,7 +55,7 @@ public final class JsonCodec<T> implements Codec<T> {
         try {
             return writer.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("Cannot encode " + what + " as JSON: " + describe(e), e);
+            throw new IllegalArgumentException("Cannot encode " + what + " as JSON: " + Failures.messageOf(e), e);
         }
     }
 
@@ -65,19 +65,12 @@ public final class JsonCodec<T> implements Codec<T> {
         try {
             value = reader.readValue(bytes);
         } catch (IOException | NullPointerException e) {
-            throw new IllegalArgumentException("Cannot decode " + what + " from JSON: " + describe(e), e);
+            throw new IllegalArgumentException("Cannot decode " + what + " from JSON: " + Failures.messageOf(e), e);
         }
         if (value == null) {
             throw new IllegalArgumentException(
                     "Cannot decode " + what + " from JSON: the document is a JSON null, but a value is required.");
         }
         return value;
-    }
-
-    /** Returns the exception's message as a sentence, or its class name if it has no message. */
-    private static String describe(Exception failure) {
-        String message = Objects.requireNonNullElse(
-                failure.getMessage(), failure.getClass().getName());
-        return message.endsWith(".") ? message : message + ".";
     }
 }

@@ -10,6 +10,7 @@ import dev.pando.EntryTooLargeException;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.admin.AdminOperation;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.nio.ByteBuffer;
@@ -32,7 +33,8 @@ final class PendingQueriesTest {
                 query,
                 Consistency.LINEARIZABLE,
                 encoded -> client.query(ECHO, encoded, Consistency.LINEARIZABLE, Long.MAX_VALUE),
-                Runnable::run);
+                Runnable::run,
+                BlockingGuard.NONE);
     }
 
     private static boolean reportHalt(Connection connection, Packet packet) {

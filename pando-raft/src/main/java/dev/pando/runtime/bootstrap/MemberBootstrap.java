@@ -10,6 +10,8 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
+import dev.pando.internal.Interrupts;
 import dev.pando.runtime.catalog.StartupCheck;
 import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.IdentityStore;
@@ -131,16 +133,12 @@ public final class MemberBootstrap {
         try {
             return steps.run();
         } catch (IOException e) {
-            cleanup.forEach(Runnable::run);
-            throw new InvalidDataException(messageOf(e), e);
+            cleanup.forEach(step -> Interrupts.runUninterruptibly(step::run));
+            throw new InvalidDataException(Failures.messageOf(e), e);
         } catch (RuntimeException e) {
-            cleanup.forEach(Runnable::run);
+            cleanup.forEach(step -> Interrupts.runUninterruptibly(step::run));
             throw e;
         }
-    }
-
-    private static String messageOf(IOException e) {
-        return e.getMessage() == null ? e.toString() : e.getMessage();
     }
 
     private Started start(Intent intent, String listen, List<String> via, BackupReader.@Nullable Source backup)
@@ -162,9 +160,8 @@ public final class MemberBootstrap {
             cleanup.push(() -> DataDirectories.close(directory, log));
             Identity identity = new IdentityResolver(environment, options).identify(directory, intent, advertised, via);
             log.setMember(identity.member());
-            LogStore store = directory.openGroup(NodeConfig.GROUP);
+            LogStore store = directory.openGroup(NodeConfig.GROUP, found -> checkMachines(found, path));
             log.setTerm(store.recoveredHardState().term());
-            checkMachines(store, path);
             if (!identity.equals(directory.identity().orElseThrow())) {
                 directory.save(identity); // saved last, so that an unusable log leaves the directory unchanged
             }
@@ -199,7 +196,7 @@ public final class MemberBootstrap {
         try {
             return environment.transport().listen(ListenAddresses.toBind(listen, options), acceptor);
         } catch (IOException e) {
-            throw new StartException(messageOf(e), e);
+            throw new StartException(Failures.messageOf(e), e);
         }
     }
 

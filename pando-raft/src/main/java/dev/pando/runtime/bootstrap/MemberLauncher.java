@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.InterruptedOperationException;
 import dev.pando.InvalidDataException;
 import dev.pando.JoinException;
 import dev.pando.Member;
@@ -7,7 +8,10 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.backup.BackupReader;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Interrupts;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.InMemoryDisk;
 import dev.pando.runtime.env.SystemEnvironment;
@@ -22,6 +26,7 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +39,12 @@ import java.util.function.Function;
 public final class MemberLauncher {
     /** How long to wait for a cancelled repair to stop. The wait is bounded because the disk may be stalled. */
     private static final long REPAIR_STOP_TIMEOUT_MS = 10_000;
+
+    /** Bounds the cleanup after a failed join, which cannot finish without a quorum. */
+    private static final int ABANDON_ELECTION_TIMEOUTS = 6;
+
+    private static final String CONTINUE_JOIN =
+            " Join again with the same data directory to continue from the current progress.";
 
     private MemberLauncher() {}
 
@@ -68,13 +79,16 @@ public final class MemberLauncher {
         try {
             repair = new MemberBootstrap(environment(options, listen), options).repair(listen, via);
         } catch (RaftException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw interrupted(e);
+            }
             boolean isTooNew =
                     e.getCause() instanceof UnknownFormatException; // the version that wrote it can repair it
             RaftException first = isTooNew ? e : corruption;
             first.addSuppressed(isTooNew ? corruption : e);
             throw first;
         }
-        long timeoutMs = options.joinTimeout().toMillis();
+        long timeoutMs = Timeouts.toMillis(options.joinTimeout());
         try {
             long steps;
             do {
@@ -106,8 +120,12 @@ public final class MemberLauncher {
                 .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS);
     }
 
-    private static StartException interrupted(InterruptedException e) {
-        return new StartException("The thread was interrupted while the member's log was being repaired.", e);
+    private static InterruptedOperationException interrupted(Exception cause) {
+        return new InterruptedOperationException(
+                "The thread was interrupted while the member was starting. The member is stopped, and its port and"
+                        + " data directory are free. Repeat the call to continue; before repeating a restore, empty"
+                        + " the directory.",
+                cause);
     }
 
     private static String repairTimeoutMessage(StartupRepair repair, long timeoutMs) {
@@ -134,13 +152,40 @@ public final class MemberLauncher {
             RaftOptions options,
             String listen,
             Function<MemberBootstrap, MemberBootstrap.Started> begin) {
-        MemberBootstrap.Started started = begin.apply(new MemberBootstrap(environment(options, listen), options));
+        Objects.requireNonNull(listen, "listen");
+        Interrupts.check("the member was started");
+        MemberBootstrap.Started started;
+        try {
+            started = begin.apply(new MemberBootstrap(environment(options, listen), options));
+        } catch (RaftException e) {
+            // An interrupt closes the file channel in use, which says nothing about the data or the disk.
+            throw Thread.currentThread().isInterrupted() ? interrupted(e) : e;
+        }
         try {
             return awaitReady(intent, options, started);
         } catch (RaftException e) {
-            closeAfter(e, started.member());
-            throw e;
+            RaftException failure =
+                    intent == MemberBootstrap.Intent.JOIN ? abandonJoin(e, started.member(), options) : e;
+            closeAfter(failure, started.member());
+            throw failure;
         }
+    }
+
+    /** Keeps a member whose join has failed from remaining a voter. Returns the exception for the caller. */
+    private static RaftException abandonJoin(RaftException failure, LocalMember member, RaftOptions options) {
+        boolean hasLeft = member.abandonJoin()
+                .completeOnTimeout(
+                        false, (long) ABANDON_ELECTION_TIMEOUTS * options.electionTimeoutMs(), TimeUnit.MILLISECONDS)
+                .join(); // even if interrupted
+        if (hasLeft) {
+            String left = " The member had just become a voter and has left again, so its data cannot be reused: empty"
+                    + " its data directory before it joins again.";
+            String message = Failures.messageOf(failure).replace(CONTINUE_JOIN, "") + left;
+            return failure instanceof InterruptedOperationException
+                    ? new InterruptedOperationException(message, new InterruptedException())
+                    : new JoinException(message, failure);
+        }
+        return failure;
     }
 
     private static Transport transport(RaftOptions options, String listen, ThreadFactory threads) {
@@ -154,36 +199,34 @@ public final class MemberLauncher {
         try {
             return new TcpTransport(tcp);
         } catch (IllegalArgumentException e) { // a TLS file is invalid
-            throw new StartException(String.valueOf(e.getMessage()), e);
+            throw new StartException(Failures.messageOf(e), e);
         }
     }
 
     /** Stops the member and waits until its port and data directory are free, even if the thread was interrupted. */
     private static void closeAfter(RaftException failure, LocalMember member) {
-        boolean interrupted = Thread.interrupted();
         try {
             member.closeImmediately();
         } catch (RaftException notStopped) {
             failure.addSuppressed(notStopped);
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 
     private static Member awaitReady(
             MemberBootstrap.Intent intent, RaftOptions options, MemberBootstrap.Started started) {
-        long timeoutMs = options.joinTimeout().toMillis();
+        if (Thread.currentThread().isInterrupted()) { // even if the member is ready: a file channel may be closed
+            throw interrupted(new InterruptedException());
+        }
+        long timeoutMs = Timeouts.toMillis(options.joinTimeout());
         Futures.await(
                 started.ready(),
                 timeoutMs,
                 () -> intent == MemberBootstrap.Intent.JOIN
                         ? new JoinException("The member was not admitted to the cluster within " + timeoutMs + " ms. "
                                 + started.member().lastJoinErrors()
-                                + " Join again with the same data directory to continue from the current progress.")
+                                + CONTINUE_JOIN)
                         : new StartException("The member could not bootstrap its cluster within " + timeoutMs + " ms."),
-                e -> new JoinException("The thread was interrupted while the member was starting.", e));
+                MemberLauncher::interrupted);
         return started.member();
     }
 

@@ -15,7 +15,9 @@ import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.BufferedListener;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.append.PendingAppend;
 import dev.pando.runtime.append.PendingBytesLimiter;
 import dev.pando.runtime.append.PendingCommand;
@@ -100,7 +102,7 @@ public final class LocalLog implements Log {
 
     @Override
     public Appended append(byte[] payload, Duration timeout) {
-        return appendAll(List.of(payload), timeout.toMillis()).get(0);
+        return appendAll(List.of(payload), Timeouts.toMillis(timeout)).get(0);
     }
 
     @Override
@@ -121,7 +123,7 @@ public final class LocalLog implements Log {
     <R> R submit(PendingCommand<R> command, Duration timeout) {
         loops.guard.check();
         check(command.payload());
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeout.toMillis());
+        long deadlineNanos = System.nanoTime() + Timeouts.toNanos(timeout);
         awaitCapacity(command.payload().length, deadlineNanos);
         enqueue(command);
         try {
@@ -167,7 +169,9 @@ public final class LocalLog implements Log {
             boolean anySent = appends.stream().anyMatch(append -> !append.withdraw());
             if (anySent && e instanceof RaftException raft && !raft.mayHaveTakenEffect()) {
                 throw new OutcomeUnknownException(
-                        "Some of the payloads were sent and may be committed, each at most once: " + e.getMessage(), e);
+                        "Some of the payloads were sent and may be committed, each at most once: "
+                                + Failures.messageOf(e),
+                        e);
             }
             throw e;
         }
@@ -261,7 +265,7 @@ public final class LocalLog implements Log {
         List<PendingAppend<?>> unsent = components.memberSession.batcher().close();
         dispatcher
                 .loop()
-                .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
+                .execute(() -> compacting.forEach(done -> done.completeExceptionally(Failures.closed(
                         "The member stopped during log compaction. The previous snapshot may still be in effect."
                                 + " After a restart, check the snapshot's index and compact again if needed.",
                         reason))));
@@ -286,7 +290,9 @@ public final class LocalLog implements Log {
         if (until < 1) {
             throw new IllegalArgumentException("The index to compact up to must be 1 or greater, not " + until + ".");
         }
-        Objects.requireNonNull(events);
+        if (Objects.requireNonNull(events, "events") instanceof List<byte[]> list) { // others may be single-use
+            list.forEach(event -> Objects.requireNonNull(event, "an element of events"));
+        }
         checkNoStateMachines();
         CompletableFuture<Void> done = loops.snapshotsGuard.newFuture();
         synchronized (lock) {
@@ -351,6 +357,7 @@ public final class LocalLog implements Log {
 
     @Override
     public Flow.Publisher<Entry> publisher(long fromIndex, Executor executor) {
+        Objects.requireNonNull(executor, "executor");
         if (fromIndex < 1) {
             throw new IllegalArgumentException("The start index must be at least 1, not " + fromIndex + ".");
         }

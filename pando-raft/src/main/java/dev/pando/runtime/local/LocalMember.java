@@ -1,7 +1,6 @@
 package dev.pando.runtime.local;
 
 import dev.pando.ClientSession;
-import dev.pando.ClosedException;
 import dev.pando.EntryTooLargeException;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Log;
@@ -22,8 +21,11 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Interrupts;
 import dev.pando.internal.PendingCalls;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
@@ -46,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 public final class LocalMember implements Member {
     /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
+
+    /** Keeps a short join timeout from reporting an ordinary shutdown as a hanging disk. */
+    private static final long MIN_STOP_TIMEOUT_MS = 10_000;
 
     private final NodeContext node;
     private final NodeComponents components;
@@ -71,8 +76,8 @@ public final class LocalMember implements Member {
                 node, callbacks, resources.environment()::random, node.config().appendTimeoutMs());
         this.self = new Peer(node.self(), node.advertised());
         this.timeoutMs = node.config().joinTimeoutMs();
-        this.closed = closed.copy(); // a copy, so that a caller who completes it does not affect the member
-        CompletableFuture<?> unused = closed.whenComplete((ended, cause) -> waiters.failAll());
+        this.closed = ReadOnlyFuture.of(closed, loops.snapshotsGuard);
+        CompletableFuture<?> unused = this.closed.whenComplete((ended, cause) -> waiters.failAll());
     }
 
     /** Fails pending and future appends and barriers. Called on the node's event loop when the node has stopped. */
@@ -108,6 +113,7 @@ public final class LocalMember implements Member {
 
     @Override
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
+        Objects.requireNonNull(type, "type");
         StateMachineRunner runner = components.machines;
         if (runner == null || !components.registry.isRegistered(type)) {
             throw new IllegalArgumentException("Member " + self + " has no state machine '" + type.name()
@@ -135,11 +141,12 @@ public final class LocalMember implements Member {
         if (obstacle != null) {
             throw new IllegalArgumentException("Cannot skip entry " + index + ": " + obstacle);
         }
-        CompletableFuture<Void> skipped = new CompletableFuture<>();
+        CompletableFuture<Void> skipped = loops.guard.newFuture();
         waiters.add(
                 skipped,
-                () -> skipped.completeExceptionally(new OutcomeUnknownException(
-                        "The member was closed before the skip request completed; the command may still be skipped.")));
+                () -> skipped.completeExceptionally(new OutcomeUnknownException(Failures.withStopCause(
+                        "The member was closed before the skip request completed; the command may still be skipped.",
+                        stopCause()))));
         node.loop().execute(() -> components
                 .skips
                 .skip(index)
@@ -185,11 +192,13 @@ public final class LocalMember implements Member {
 
     @Override
     public CompletableFuture<ClientSession> openClientSession(Duration timeToLive) {
+        long ttlMs = Timeouts.toMillis(Objects.requireNonNull(timeToLive, "timeToLive"));
         long session = proxy.newSessionId();
-        CompletableFuture<Long> opened = proxy.open(session, timeToLive.toMillis());
+        CompletableFuture<Long> opened = proxy.open(session, ttlMs);
         waiters.add(
                 opened,
-                () -> opened.completeExceptionally(new ClosedException("The member is closed. Use another member.")));
+                () -> opened.completeExceptionally(
+                        Failures.closed("The member is closed. Use another member.", stopCause())));
         return loops.guard.wrap(opened).thenApply(index -> new LocalClientSession(this, session, index));
     }
 
@@ -228,25 +237,29 @@ public final class LocalMember implements Member {
         }
         waiters.add(
                 outcomes,
-                () -> outcomes.completeExceptionally(new OutcomeUnknownException(
+                () -> outcomes.completeExceptionally(new OutcomeUnknownException(Failures.withStopCause(
                         "The member was closed before the request completed. It may have taken effect or"
-                                + " may still do so, at most once. Send the same request to another member.")));
+                                + " may still do so, at most once. Send the same request to another member.",
+                        stopCause()))));
         proxy.begin(append);
         return loops.guard.wrap(outcomes);
     }
 
     @Override
     public Subscription onTerm(Consumer<Term> consumer) {
+        Objects.requireNonNull(consumer, "consumer");
         return components.statusPublisher.onTerm(consumer);
     }
 
     @Override
     public Subscription onEvent(Consumer<MemberEvent> consumer) {
+        Objects.requireNonNull(consumer, "consumer");
         return components.monitor.events().watch(consumer);
     }
 
     @Override
     public Subscription onRoster(Consumer<Roster> consumer) {
+        Objects.requireNonNull(consumer, "consumer");
         return components.statusPublisher.onRoster(consumer);
     }
 
@@ -277,9 +290,12 @@ public final class LocalMember implements Member {
                 left.complete(null);
             } else if (lifecycle.hasAskedToLeave()) {
                 left.completeExceptionally(new OutcomeUnknownException(
-                        "The member was closed while leaving; it may or may not still belong to the cluster.", cause));
+                        Failures.withStopCause(
+                                "The member was closed while leaving; it may or may not still belong to the cluster.",
+                                cause),
+                        cause));
             } else {
-                left.completeExceptionally(new ClosedException("The member is closed: it did not leave.", cause));
+                left.completeExceptionally(Failures.closed("The member is closed: it did not leave.", cause));
             }
         });
         return left;
@@ -371,17 +387,21 @@ public final class LocalMember implements Member {
             tryToLeave();
         }
         node.loop().execute(components.lifecycle::stopGracefully);
-        await(
-                closed.handle((done, cause) -> null),
-                timeoutMs,
-                "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background.");
+        awaitStop();
         loops.notifier.awaitLastNotifications();
     }
 
     /** Stops the member without leaving the cluster or transferring leadership. */
     public void closeImmediately() {
         node.loop().execute(() -> node.stop(null));
-        await(closed.handle((done, cause) -> null), timeoutMs, "The member did not stop in time.");
+        awaitStop();
+    }
+
+    private void awaitStop() {
+        Interrupts.runUninterruptibly(() -> await(
+                closed.handle((done, cause) -> null),
+                Math.max(timeoutMs, MIN_STOP_TIMEOUT_MS),
+                "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background."));
     }
 
     /**
@@ -404,7 +424,9 @@ public final class LocalMember implements Member {
 
     private void tryToLeave() {
         try {
-            await(leaveAsync(), 2L * node.config().electionTimeoutMs(), "Leaving the cluster timed out.");
+            CompletableFuture<Void> left = leaveAsync();
+            Interrupts.runUninterruptibly(
+                    () -> await(left, 2L * node.config().electionTimeoutMs(), "Leaving the cluster timed out."));
         } catch (RaftException e) {
             // The cluster is unreachable, or this is its last member and there is nothing to leave.
             node.log()

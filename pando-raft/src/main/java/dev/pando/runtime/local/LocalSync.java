@@ -1,6 +1,5 @@
 package dev.pando.runtime.local;
 
-import dev.pando.ClosedException;
 import dev.pando.InterruptedOperationException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
@@ -8,7 +7,9 @@ import dev.pando.RaftException;
 import dev.pando.Sync;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
@@ -103,7 +104,7 @@ public final class LocalSync implements Sync {
         boolean isFirst;
         synchronized (lock) {
             if (closed != null) {
-                return CompletableFuture.failedFuture(new ClosedException("The member has stopped.", closed));
+                return CompletableFuture.failedFuture(Failures.closed("The member has stopped.", closed));
             }
             List<CompletableFuture<Long>> batch = queued.computeIfAbsent(leaseSuffices, kind -> new ArrayList<>());
             isFirst = batch.isEmpty();
@@ -162,13 +163,14 @@ public final class LocalSync implements Sync {
 
     @Override
     public void await(long index, Duration timeout) {
+        long limitMs = Timeouts.toMillis(timeout);
         if (acked() < index) {
             guard.check();
         }
         CompletableFuture<Void> reached = awaitAsync(index);
         Futures.await(
                 reached,
-                timeout.toMillis(),
+                limitMs,
                 () -> {
                     reached.cancel(false);
                     return new NotDoneException("Index " + index
@@ -189,7 +191,7 @@ public final class LocalSync implements Sync {
                 return guard.wrap(CompletableFuture.completedFuture(null));
             }
             if (closed != null) {
-                return CompletableFuture.failedFuture(new ClosedException("The member has stopped.", closed));
+                return CompletableFuture.failedFuture(Failures.closed("The member has stopped.", closed));
             }
             CompletableFuture<Void> future = guard.newFuture();
             awaiting.computeIfAbsent(index, i -> new ArrayList<>()).add(future);
@@ -218,7 +220,7 @@ public final class LocalSync implements Sync {
 
     void close(RaftException reason) {
         List<CompletableFuture<?>> waiting = new ArrayList<>();
-        RaftException cause = new ClosedException("The member has stopped.", reason);
+        RaftException cause = Failures.closed("The member has stopped.", reason);
         synchronized (lock) {
             closed = cause;
             awaiting.values().forEach(waiting::addAll);

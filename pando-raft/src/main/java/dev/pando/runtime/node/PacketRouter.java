@@ -4,6 +4,7 @@ import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.message.Message;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.log.TailServer;
@@ -180,8 +181,7 @@ final class PacketRouter {
                     ? new Packet.Left(request.requestId())
                     : new Packet.Refused(
                             request.requestId(),
-                            new Packet.Refusal(
-                                    Packet.Refusal.Code.INVALID, null, String.valueOf(failure.getMessage())));
+                            new Packet.Refusal(Packet.Refusal.Code.INVALID, null, Failures.messageOf(failure)));
             connection.send(node.group(), response);
         });
     }

@@ -43,10 +43,7 @@ final class ClientResultSender {
 
     /** @param send sends a packet to the client that owns the session */
     ClientResultSender(
-            HostedMachines machines,
-            AppliedIndexWaiters waiters,
-            int maxEntryBytes,
-            BiConsumer<Long, Packet> send) {
+            HostedMachines machines, AppliedIndexWaiters waiters, int maxEntryBytes, BiConsumer<Long, Packet> send) {
         this.maxOutcomeBytes = 1L + maxEntryBytes + Packet.QueryReply.MAX_BYTES;
         this.machines = machines;
         this.waiters = waiters;

@@ -1,10 +1,9 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.ClosedException;
-import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.internal.QueryFailures;
 import dev.pando.internal.QueryOutcome;
 import dev.pando.runtime.context.NodeResources;
@@ -51,7 +50,7 @@ public final class MachineReader {
         }
         RaftException reason = machines.stopReason();
         if (reason != null) {
-            result.completeExceptionally(new ClosedException("The member has stopped.", reason));
+            result.completeExceptionally(Failures.closed("The member has stopped.", reason));
             return;
         }
         result.whenComplete((value, failure) -> {

@@ -4,6 +4,7 @@ import dev.pando.MachineHaltedException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.append.PendingAppend;
 import dev.pando.runtime.snapshot.AppliedState;
@@ -85,8 +86,9 @@ final class ResultWaiters {
             commands.drainCompletions(completions);
             for (PendingAppend<?> command : commands.unsettled()) {
                 completions.add(() -> command.fail(new OutcomeUnknownException(
-                        "The command is committed and takes effect exactly once, but this member stopped before"
-                                + " applying it. " + reason.getMessage(),
+                        Failures.withStopCause(
+                                "The command is committed and takes effect exactly once, but this member stopped before applying it.",
+                                reason),
                         reason)));
             }
         }

@@ -2,6 +2,7 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.append.PendingBytesLimiter;
 import dev.pando.runtime.append.PendingCommand;
@@ -69,7 +70,7 @@ public final class SkipHandler {
         Code code = failure instanceof NotDoneException notDone
                 ? notDone.getCause() == null ? Code.INVALID : Code.BUSY
                 : Code.NO_LEADER;
-        return rejection(request, code, String.valueOf(failure.getMessage()));
+        return rejection(request, code, Failures.messageOf(failure));
     }
 
     private static Packet rejection(Packet.Skip request, Code code, String detail) {

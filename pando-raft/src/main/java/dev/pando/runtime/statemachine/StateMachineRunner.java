@@ -1,12 +1,12 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.MachinesStatus;
 import dev.pando.RaftException;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.catalog.MachineProgress;
@@ -185,7 +185,7 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
     /** Fails all pending reads and commands because the member is stopping. Called by any thread. */
     public void close(RaftException reason) {
         machines.stop(reason);
-        RaftException closed = new ClosedException("The member has stopped.", reason);
+        RaftException closed = Failures.closed("The member has stopped.", reason);
         reader.close(closed);
         loop.execute(() -> {
             feed = null;

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -278,6 +279,16 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException for the same reasons as {@link SegmentedLog#open}
      */
     public LogStore openGroup(long group) throws IOException {
+        return openGroup(group, store -> {});
+    }
+
+    /**
+     * Like {@link #openGroup(long)}, with a check of the content.
+     *
+     * @param check may read the store, and rejects it by throwing. Nothing has been written by then, except to clean up
+     *     after a crash
+     */
+    public LogStore openGroup(long group, Consumer<LogStore> check) throws IOException {
         if (identity == null) {
             throw new IllegalStateException("An identity must be saved before a group is opened.");
         }
@@ -286,7 +297,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         Path folder = groupFolder(directory, group);
         try {
-            LogStore store = SegmentedLog.open(disk, folder, group, options, identity.hasHistory());
+            LogStore store = SegmentedLog.open(disk, folder, group, options, identity.hasHistory(), check);
             open.put(group, store);
             return store;
         } catch (DiskFullException e) {

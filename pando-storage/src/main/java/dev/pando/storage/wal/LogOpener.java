@@ -3,6 +3,7 @@ package dev.pando.storage.wal;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
+import dev.pando.storage.LogStore;
 import dev.pando.storage.LostVoteException;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.FileSnapshotStore;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,11 +44,13 @@ final class LogOpener {
     private final LogDirectory directory;
     private final Disk disk;
     private final Path log;
+    private final Consumer<LogStore> check;
 
     /** Whether the newest segment was created by this opener, and so is known to be preallocated. */
     private boolean isNewestPreallocated;
 
-    LogOpener(LogDirectory directory) {
+    LogOpener(LogDirectory directory, Consumer<LogStore> check) {
+        this.check = check;
         this.directory = directory;
         this.disk = directory.disk();
         this.log = directory.path();
@@ -160,8 +164,17 @@ final class LogOpener {
             if (isNewestPreallocated) {
                 writer.markActivePreallocated();
             }
+            SegmentedLog opened =
+                    new SegmentedLog(directory, vote, chain, sealedSegments, found.terms(), writer, snapshots, counts);
+            try {
+                check.accept(opened);
+            } catch (RuntimeException e) {
+                sealedSegments.close();
+                snapshots.close();
+                throw e;
+            }
             vote.renew(writer.durable());
-            return new SegmentedLog(directory, vote, chain, sealedSegments, found.terms(), writer, snapshots, counts);
+            return opened;
         } catch (IOException | RuntimeException e) {
             file.release();
             throw e;

@@ -26,7 +26,6 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,16 +39,18 @@ final class HaltTest {
 
     private boolean isSnapshotDue;
 
-    private final UnaryOperator<RaftOptions> options = options -> registering(List.of(A))
-            .apply(options)
-            .machine(B, () -> new JournalMachine(callsOfB))
-            .segmentBytes(8192)
-            .compaction(situation -> isSnapshotDue);
-
-    private final List<Machine> all = cluster.grow(3, 2, options);
+    private final List<Machine> all = cluster.grow(3, 2, this::withBoth);
     private final Machine first = all.get(0);
     private final Machine second = all.get(1);
     private final Machine third = all.get(2);
+
+    private RaftOptions withBoth(RaftOptions options) {
+        return registering(List.of(A))
+                .apply(options)
+                .machine(B, () -> new JournalMachine(callsOfB))
+                .segmentBytes(8192)
+                .compaction(situation -> isSnapshotDue);
+    }
 
     private long poison() {
         long index = ((MachineHaltedException) cluster.failureOf(submit(second, A, "!"))).index();
