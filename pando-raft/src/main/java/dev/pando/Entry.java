@@ -2,7 +2,9 @@ package dev.pando;
 
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.runtime.context.OperatorEntries;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * A committed log entry. Entries are immutable, and equal if all their bytes are equal.
@@ -18,7 +20,8 @@ public record Entry(LogEntry encoded) {
         /** A membership change. */
         CONFIG,
         /**
-         * The start of a leader's term or, if the entry has a {@link #session}, a session renewal by an idle client.
+         * The start of a leader's term, or a record of replicated time. With a {@link #session}, a session renewal by
+         * an idle client; with a {@link #machine}, a timer of that state machine.
          */
         NOOP,
         /** The opening of a session. */
@@ -69,6 +72,25 @@ public record Entry(LogEntry encoded) {
      */
     public int machine() {
         return encoded.machine();
+    }
+
+    /**
+     * Describes an entry that Pando wrote for its state machines: a timer, a skip request, or the record of a rejected
+     * command. The text is for people, and may change. Empty for all other entries.
+     */
+    public Optional<String> note() {
+        if (kind() == Kind.NOOP && machine() != 0) {
+            return Optional.of("timer of state machine " + machine());
+        }
+        if (kind() != Kind.DATA || machine() != OperatorEntries.MACHINE) {
+            return Optional.empty();
+        }
+        ByteBuffer payload = ByteBuffer.wrap(payload());
+        long skipped = OperatorEntries.skippedIndex(payload);
+        return Optional.of(
+                skipped != 0
+                        ? "request to skip entry " + skipped
+                        : "rejected command: " + OperatorEntries.reason(payload));
     }
 
     /** Returns a read-only view of the whole encoded entry. The bytes are the same on every member. */
