@@ -18,6 +18,8 @@ import dev.pando.cli.remote.LeaveCommand;
 import dev.pando.cli.remote.MembersCommand;
 import dev.pando.cli.remote.ReconfigureCommand;
 import dev.pando.cli.remote.RemoveCommand;
+import dev.pando.cli.remote.RetireCommand;
+import dev.pando.cli.remote.SkipCommand;
 import dev.pando.cli.remote.StatusCommand;
 import dev.pando.cli.remote.TailCommand;
 import dev.pando.cli.remote.TransferCommand;
@@ -87,6 +89,8 @@ public final class Main implements Runnable {
                 .addSubcommand(new RemoveCommand(environment))
                 .addSubcommand(new TransferCommand(environment))
                 .addSubcommand(new ReconfigureCommand(environment))
+                .addSubcommand(new SkipCommand(environment))
+                .addSubcommand(new RetireCommand(environment))
                 .addSubcommand(new MemberCommand.Replace(environment))
                 .addSubcommand(new RecoverCommand(environment))
                 .addSubcommand(new BackupCommand(environment))

@@ -2,12 +2,15 @@ package dev.pando.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.MachineHaltedException;
 import dev.pando.PandoClient;
 import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.remote.BackupCommand;
 import dev.pando.cli.remote.MembersCommand;
 import dev.pando.cli.remote.ReconfigureCommand;
 import dev.pando.cli.remote.RemoveCommand;
+import dev.pando.cli.remote.RetireCommand;
+import dev.pando.cli.remote.SkipCommand;
 import dev.pando.cli.remote.StatusCommand;
 import dev.pando.cli.remote.TailCommand;
 import dev.pando.cli.remote.TransferCommand;
@@ -100,6 +103,8 @@ final class Shell implements AutoCloseable {
                 .addSubcommand(new TransferCommand(environment))
                 .addSubcommand(new RemoveCommand(environment))
                 .addSubcommand(new ReconfigureCommand(environment))
+                .addSubcommand(new SkipCommand(environment))
+                .addSubcommand(new RetireCommand(environment))
                 .addSubcommand(new BackupCommand(environment))
                 .addSubcommand(new Help())
                 .addSubcommand(new Exit());
@@ -156,9 +161,13 @@ final class Shell implements AutoCloseable {
 
         @Override
         public void run() {
-            print(map().get(key)
-                    .map(value -> new String(value.bytes(), UTF_8))
-                    .orElseThrow(() -> new CommandException("'" + key + "' has no value")));
+            try {
+                print(map().get(key)
+                        .map(value -> new String(value.bytes(), UTF_8))
+                        .orElseThrow(() -> new CommandException("'" + key + "' has no value")));
+            } catch (MachineHaltedException e) { // unlike a write, a read has no outcome that could be unknown
+                throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
+            }
         }
     }
 

@@ -24,6 +24,8 @@ final class MainTest {
             "leave",
             "remove",
             "transfer",
+            "skip",
+            "retire",
             "verify",
             "dump",
             "repair",

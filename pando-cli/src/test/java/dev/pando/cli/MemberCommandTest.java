@@ -112,6 +112,7 @@ final class MemberCommandTest {
             "64KiB",
             "--snapshot-rate",
             "4MiB",
+            "--accept-mixed-log",
             "--max-protocol-level",
             "2",
             "--scrub-rate",
@@ -125,6 +126,7 @@ final class MemberCommandTest {
         assertThat(options.machines().get(0).type().name()).isEqualTo("settings");
         assertThat(options.segmentBytes()).isEqualTo(64 << 10);
         assertThat(options.snapshotBytesPerSecond()).isEqualTo(4 << 20);
+        assertThat(options.acceptsMixedLog()).isTrue();
         assertThat(options.maxProtocolLevel()).isEqualTo(2);
         assertThat(options.scrubBytesPerSecond()).isEqualTo(2 << 20);
         CompactionPolicy policy = options.compaction();

@@ -86,7 +86,7 @@ final class StatusCommandTest {
         assertThat(cli.run("status", "--via", "h:1", "--json")).isZero();
         assertThat(cli.out())
                 .contains("\"machines\":{\"member\":\"1a2b3c4d000000000000000000000001\",\"appliedIndex\":5,"
-                        + "\"haltedIndex\":6,\"trouble\":\"It is too much.\"}");
+                        + "\"haltedIndex\":6,\"trouble\":\"It is too much.\",\"details\":[]}");
     }
 
     @Test

@@ -1,11 +1,13 @@
 package dev.pando.cli.offline;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Entry;
 import dev.pando.cli.options.OfflineOptions;
 import dev.pando.cli.output.EntryPrinter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.TerminalText;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Finding;
 import dev.pando.storage.LogVisitor;
@@ -28,7 +30,8 @@ import picocli.CommandLine.Spec;
                     + " kind, and payload as a JSON string. Reports corrupt ranges and continues. Read-only.",
             "With --json: one object per line with index, term, kind, timeMs, session and sequence"
                     + " (null if none), machine, and payload (payloadBase64 if not UTF-8). Unreadable ranges have"
-                    + " lostFrom, lostTo (null if unknown), file, offset and what."
+                    + " lostFrom, lostTo (null if unknown), file, offset and what. Timers, skips and rejected"
+                    + " commands have a note."
         },
         exitCodeList = {
             " 0:all entries were printed",
@@ -82,6 +85,7 @@ public final class DumpCommand implements Callable<Integer> {
         public void entry(LogEntry entry) {
             ObjectNode node = Json.object();
             String kind = entry.kind().name().toLowerCase(Locale.ROOT);
+            Optional<String> note = new Entry(entry).note();
             if (offline.json) {
                 node.put("index", entry.index());
                 node.put("term", entry.term());
@@ -91,7 +95,10 @@ public final class DumpCommand implements Callable<Integer> {
                 node.put("sequence", entry.session() == 0 ? null : entry.sequence());
                 node.put("machine", entry.machine());
                 EntryPrinter.putPayload(node, entry.payload());
+                note.ifPresent(text -> node.put("note", text));
                 print(Json.line(node));
+            } else if (note.isPresent()) {
+                print(entry.index() + " " + entry.term() + " " + kind + " (" + TerminalText.escape(note.get()) + ")");
             } else {
                 EntryPrinter.putPayload(node, entry.payload());
                 String encoding = node.has("payload") ? "" : "base64 ";

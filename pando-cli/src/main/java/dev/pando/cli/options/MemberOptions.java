@@ -74,9 +74,15 @@ public final class MemberOptions {
     @Option(
             names = "--map",
             paramLabel = "NAME",
-            description = "Run a replicated map with this name on the log. Must be the same on all members"
-                    + " from their first start. Rules out `pando append`.")
+            description = "Run a replicated map with this name on the log. Must be the same on all members,"
+                    + " including those that join. Rules out `pando append`.")
     private @Nullable String map;
+
+    @Option(
+            names = "--accept-mixed-log",
+            description = "Open a log that holds both raw entries and map commands. With --map, keep the map and"
+                    + " give up the raw entries; without it, keep the raw log.")
+    private boolean acceptMixedLog;
 
     @Option(
             names = "--compact-after",
@@ -188,7 +194,7 @@ public final class MemberOptions {
     }
 
     private RaftOptions withStore(RaftOptions given) {
-        RaftOptions options = given;
+        RaftOptions options = acceptMixedLog ? given.acceptMixedLog() : given;
         if (map != null) {
             ServedMap registered = new ServedMap(map);
             options = registered.register(options);

@@ -16,7 +16,7 @@ public interface EntryPrinter {
     /** Prints each application entry's raw payload and a newline, and skips internal entries. */
     static EntryPrinter plain(PrintStream out) {
         return entry -> {
-            if (entry.kind() == Entry.Kind.DATA) {
+            if (entry.kind() == Entry.Kind.DATA && entry.note().isEmpty()) {
                 byte[] payload = entry.payload();
                 out.write(payload, 0, payload.length);
                 out.write('\n');
@@ -39,6 +39,7 @@ public interface EntryPrinter {
         node.put("term", entry.term());
         node.put("kind", entry.kind().name().toLowerCase(Locale.ROOT));
         putPayload(node, entry.payload());
+        entry.note().ifPresent(note -> node.put("note", note));
         return node;
     }
 

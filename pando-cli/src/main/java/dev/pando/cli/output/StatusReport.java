@@ -8,6 +8,7 @@ import dev.pando.Status.MemberStatus;
 import dev.pando.core.membership.MemberId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Renders a cluster status as text or JSON. */
@@ -43,13 +44,7 @@ public final class StatusReport {
             putKnown(each, "roundTripMicros", member.roundTripMicros());
             putKnown(each, "protocolLevel", member.protocolLevel());
         }
-        status.machines().ifPresent(machines -> {
-            ObjectNode each = node.putObject("machines");
-            each.put("member", status.self().toString());
-            each.put("appliedIndex", machines.appliedIndex());
-            each.put("haltedIndex", machines.haltedIndex());
-            each.put("trouble", machines.trouble());
-        });
+        machines(status).ifPresent(machines -> node.set("machines", machines.json()));
         node.set("vitals", Json.known(status.vitals()));
         ArrayNode events = node.putArray("events");
         for (MemberEvent event : status.events()) {
@@ -93,7 +88,12 @@ public final class StatusReport {
                 + System.lineSeparator()
                 + table
                 + System.lineSeparator()
+                + machines(status).map(MachinesReport::details).orElse("")
                 + VitalsReport.text(status, before);
+    }
+
+    private static Optional<MachinesReport> machines(Status status) {
+        return status.machines().map(machines -> new MachinesReport(status, machines));
     }
 
     /** Returns the member's state, with a percentage if it is a learner or is catching up. */
@@ -112,11 +112,7 @@ public final class StatusReport {
                 + (status.canCommit() ? "yes" : Colours.ofThisProcess().error("no. " + status.obstacle())));
         lines.add("can lose    " + failureTolerance(status.spareVoters()));
         lines.add("protocol    level " + protocolLevel(status));
-        status.machines()
-                .ifPresent(
-                        machines -> lines.add("machines    of " + status.self().brief() + ": applied up to "
-                                + machines.appliedIndex()
-                                + (machines.haltedIndex() == 0 ? "" : "; halted. " + machines.trouble())));
+        machines(status).ifPresent(machines -> lines.add("machines    " + machines.summary()));
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }
 

@@ -3,6 +3,7 @@ package dev.pando.cli.output;
 import dev.pando.MemberEvent;
 import dev.pando.Status;
 import dev.pando.Vitals;
+import dev.pando.cli.support.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -70,7 +71,7 @@ final class VitalsReport {
         lines.add("");
         for (MemberEvent event : events.subList(Math.max(0, events.size() - LATEST_EVENTS), events.size())) {
             String ago = duration(Math.max(0, status.vitals().uptimeMs() - event.atMs())) + " ago";
-            String line = String.format(Locale.ROOT, "%14s  %s", ago, event.detail());
+            String line = String.format(Locale.ROOT, "%14s  %s", ago, TerminalText.escape(event.detail()));
             lines.add(line.length() <= WIDTH ? line : line.substring(0, WIDTH - 1) + "…");
         }
     }

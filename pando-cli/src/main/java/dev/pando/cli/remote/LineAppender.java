@@ -1,6 +1,7 @@
 package dev.pando.cli.remote;
 
 import dev.pando.Appended;
+import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.PandoClient;
 import dev.pando.cli.support.CommandException;
@@ -82,8 +83,13 @@ final class LineAppender {
         ErrorReport failure = ErrorReport.of(cause);
         return new CommandException(
                 failure.exitCode(),
-                "line %,d was not acknowledged, %s%s: %s"
-                        .formatted(sent.line(), upTo(sent.line() - 1), laterLines(), failure.message()),
+                "line %,d was not %s, %s%s: %s"
+                        .formatted(
+                                sent.line(),
+                                cause instanceof NotDoneException ? "appended" : "acknowledged",
+                                upTo(sent.line() - 1),
+                                laterLines(),
+                                failure.message()),
                 cause);
     }
 

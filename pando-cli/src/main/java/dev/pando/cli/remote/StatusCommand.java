@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "With --json: one object with clusterId, member (the reporting member), term, leader,"
                     + " commitIndex, appliedIndex, lastIndex, canCommit, obstacle (why commits are blocked),"
                     + " spareVoters (voter failures tolerated), protocolLevel, members, machines (state machines,"
-                    + " if any), vitals (metrics) and events (recent elections, membership changes and faults)."
+                    + " if any, each under details), vitals (metrics) and events (recent elections, membership changes and faults)."
                     + " Each member has id, address, role, state, matchIndex, lag (entries behind the leader),"
                     + " percent (of the log replicated), lastContactMs, roundTripMicros and protocolLevel"
                     + " (highest supported). Unknown values are null. See docs/operations/monitoring.md."

@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
                     + " skipped. This reproduces a file written with `append FILE`.",
             "With --json: one object per entry, including internal entries, with index, term, kind"
                     + " (data, config, noop, session) and payload (payloadBase64 if not UTF-8)."
+                    + " Timers, skips and rejected commands have a note."
         })
 public final class TailCommand implements Callable<Integer> {
     private final CliContext environment;

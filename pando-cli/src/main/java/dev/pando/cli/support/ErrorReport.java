@@ -1,6 +1,7 @@
 package dev.pando.cli.support;
 
 import dev.pando.ClosedException;
+import dev.pando.MachineHaltedException;
 import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
@@ -51,7 +52,8 @@ public record ErrorReport(ExitCode exitCode, String message) {
         if (error instanceof ClosedException && error.getCause() instanceof RaftException cause) {
             return exitCode(cause);
         }
-        if (error instanceof OutcomeUnknownException) {
+        // A command for a halted state machine is in the log, and takes effect when the state machine resumes.
+        if (error instanceof OutcomeUnknownException || error instanceof MachineHaltedException) {
             return ExitCode.UNKNOWN;
         }
         if (error instanceof NoLeaderException) {
@@ -99,6 +101,6 @@ public record ErrorReport(ExitCode exitCode, String message) {
     }
 
     private static String oneLine(String message) {
-        return message.strip().replaceAll("\\s*\\R\\s*", " ");
+        return TerminalText.escape(message.strip().replaceAll("\\s*\\R\\s*", " "));
     }
 }

@@ -1,0 +1,77 @@
+package dev.pando.cli.output;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.MachinesStatus;
+import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.Status;
+import dev.pando.Status.MemberStatus;
+import dev.pando.cli.support.TerminalText;
+import java.util.List;
+
+/** Renders the state machines of the member that reported a status, as text or JSON. */
+final class MachinesReport {
+    private final Status status;
+    private final MachinesStatus machines;
+
+    MachinesReport(Status status, MachinesStatus machines) {
+        this.status = status;
+        this.machines = machines;
+    }
+
+    ObjectNode json() {
+        ObjectNode node = Json.object();
+        node.put("member", status.self().toString());
+        node.put("appliedIndex", machines.appliedIndex());
+        node.put("haltedIndex", machines.haltedIndex());
+        node.put("trouble", machines.trouble());
+        ArrayNode details = node.putArray("details");
+        for (MachineStatus machine : machines.details()) {
+            details.addObject()
+                    .put("name", machine.name())
+                    .put("kind", machine.kind())
+                    .put("state", machine.state())
+                    .put("haltedIndex", machine.haltedIndex())
+                    .put("trouble", machine.trouble())
+                    .put("skipCommand", machine.haltedIndex() == 0 ? null : skipCommand(machine));
+        }
+        return node;
+    }
+
+    /** Returns the text for the status summary. It includes a halt only if the member reports no details. */
+    String summary() {
+        boolean showsHalt = machines.haltedIndex() != 0 && machines.details().isEmpty();
+        return "of " + status.self().brief() + ": applied up to " + machines.appliedIndex()
+                + (showsHalt ? "; halted. " + TerminalText.escape(machines.trouble()) : "");
+    }
+
+    /** Returns a table and a paragraph for each halt, each followed by a blank line; empty if there are no details. */
+    String details() {
+        if (machines.details().isEmpty()) {
+            return "";
+        }
+        TextTable table = new TextTable(List.of("state machine", "kind", "state"));
+        StringBuilder halts = new StringBuilder();
+        for (MachineStatus machine : machines.details()) {
+            String name = TerminalText.escape(machine.name());
+            String kind = machine.kind().isEmpty() ? "-" : TerminalText.escape(machine.kind());
+            if (machine.haltedIndex() == 0) {
+                table.row(List.of(name, kind, machine.state()));
+            } else {
+                table.row(List.of(name, kind, Colours.ofThisProcess().error("halted at " + machine.haltedIndex())));
+                halts.append("%s: %s%nIf the command halts every member, skip it with `%s`.%n%n"
+                        .formatted(name, TerminalText.escape(machine.trouble()), skipCommand(machine)));
+            }
+        }
+        return table + System.lineSeparator() + halts;
+    }
+
+    private String skipCommand(MachineStatus machine) {
+        String via = status.members().stream()
+                .filter(member -> member.id().equals(status.self()))
+                .map(MemberStatus::address)
+                .findAny()
+                .orElse("HOST:PORT");
+        return "pando skip " + machine.haltedIndex() + " --via " + via;
+    }
+}

@@ -1,0 +1,76 @@
+package dev.pando.cli.remote;
+
+import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.PandoClient;
+import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.TerminalText;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "retire",
+        description = {
+            "Retires a state machine permanently: all members discard its state, and its name cannot be used"
+                    + " again. Without --yes, changes nothing.",
+            "With --json: one object with machine (the name) and retired (true or false)."
+        })
+public final class RetireCommand implements Callable<Integer> {
+    private final CliContext environment;
+
+    @Mixin
+    private ClientOptions client = new ClientOptions();
+
+    @Option(names = "--yes", description = "Perform the retirement.")
+    private boolean isConfirmed;
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    private boolean json;
+
+    @Parameters(paramLabel = "NAME", description = "The state machine's name, from `pando status`.")
+    private String name = "";
+
+    public RetireCommand(CliContext environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        boolean isRetired;
+        try (PandoClient connected = client.connect(environment.library())) {
+            if (isConfirmed) {
+                RetryAdvice.runOnMachine(client, () -> connected.retire(name));
+            }
+            isRetired = isConfirmed || find(connected).state().equals("retired");
+        }
+        environment.out().println(json ? json(isRetired) : text(isRetired));
+        environment.out().flush();
+        return ExitCode.OK.code();
+    }
+
+    private MachineStatus find(PandoClient connected) {
+        return connected.status().machines().stream()
+                .flatMap(machines -> machines.details().stream())
+                .filter(machine -> machine.name().equals(name))
+                .findAny()
+                .orElseThrow(() -> new CommandException("the cluster reports no state machine '" + name
+                        + "'; `pando status --via " + String.join(",", client.via()) + "` lists its state machines"));
+    }
+
+    private String json(boolean isRetired) {
+        return Json.line(Json.object().put("machine", name).put("retired", isRetired));
+    }
+
+    private String text(boolean isRetired) {
+        String machine = "state machine '" + TerminalText.escape(name) + "'";
+        return isRetired
+                ? machine + " is retired"
+                : "nothing was changed; add --yes to retire " + machine + " and discard its state permanently";
+    }
+}
