@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Encodes a log entry as a JSON object. */
 final class EntryJson {
@@ -25,6 +26,10 @@ final class EntryJson {
             json.writeNumberField("timeMs", entry.timeMs());
             if (entry.kind() == Entry.Kind.DATA) {
                 writePayload(json, entry.payload());
+            }
+            Optional<String> note = entry.note();
+            if (note.isPresent()) {
+                json.writeStringField("note", note.get());
             }
             json.writeEndObject();
         } catch (IOException e) {

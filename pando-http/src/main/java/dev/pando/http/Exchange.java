@@ -242,7 +242,8 @@ final class Exchange {
             callback.failed(failure); // the client is gone, or the response has already started
             return;
         }
-        ProblemException problem = ProblemException.of(failure);
+        ProblemException problem =
+                request.getMethod().equals("GET") ? ProblemException.ofRead(failure) : ProblemException.of(failure);
         respond(problem.problem().status(), PROBLEM, Json.bytes(problem.json()));
     }
 

@@ -180,6 +180,7 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(new SessionEndpoints(service).routes());
         all.addAll(new MapEndpoints(service, changes).routes());
         all.addAll(new MemberEndpoints(service, statuses, timeline).routes());
+        all.addAll(new MachineEndpoints(service).routes());
         all.addAll(new PlainEndpoints(service, statuses, options.metrics()).routes());
         return List.copyOf(all);
     }

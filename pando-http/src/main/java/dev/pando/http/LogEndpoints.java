@@ -22,11 +22,15 @@ final class LogEndpoints {
     /** Maximum size of a JSON-encoded payload. Fits any payload in Base64, and any text without heavy escaping. */
     private final int maxJsonBytes;
 
+    /** Whether the member has state machines, which is fixed when it starts. */
+    private final boolean hasMachines;
+
     LogEndpoints(ServerContext service) {
         this.service = service;
         this.log = service.member().log();
         this.tail = new SharedTail(log, service.executor());
         this.maxJsonBytes = 2 * log.maxEntryBytes() + 1_024;
+        this.hasMachines = service.member().status().machines().isPresent();
     }
 
     List<Route> routes() {
@@ -41,6 +45,12 @@ final class LogEndpoints {
                     Problem.NOT_SERVED,
                     "This cluster runs a replicated key-value map, so clients cannot append to the Raft log directly."
                             + " Write with PUT /map/KEY instead.");
+        }
+        if (hasMachines) {
+            throw new ProblemException(
+                    Problem.NOT_SERVED,
+                    "This cluster's log belongs to its state machines, so clients cannot append to it directly. Submit"
+                            + " commands through the application instead.");
         }
         Optional<SessionEndpoints.Numbered> numbered = SessionEndpoints.numbered(exchange, service.member());
         boolean isMany = exchange.contentType().equals(Exchange.LINES);

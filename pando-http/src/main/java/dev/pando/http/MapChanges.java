@@ -101,29 +101,37 @@ final class MapChanges {
         }
         List<CompletableFuture<?>> reads = new ArrayList<>();
         round.forEach((key, isChange) -> reads.add(map.getAsync(key, Consistency.LOCAL)
-                .thenAcceptAsync(value -> notifyWatchers(key, value, isChange), executor)));
+                .whenCompleteAsync(
+                        (value, failure) -> {
+                            if (failure == null) {
+                                notifyWatchers(key, value, isChange);
+                            } else {
+                                ProblemException why = ProblemException.ofRead(failure);
+                                watchersOf(key, isChange).forEach(watcher -> watcher.fail(why));
+                            }
+                        },
+                        executor)));
         CompletableFuture<?> unused = CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
                     synchronized (this) {
                         isReading = false;
                     }
-                    if (failure == null) {
-                        read(); // keys that changed during this round
-                    } // On failure the state machines or the member have stopped, so no more changes follow.
+                    read(); // keys that changed during this round
                 });
     }
 
     private void notifyWatchers(String key, Optional<MapValue> value, boolean isChange) {
         long version = value.map(MapValue::version).orElse(0L);
         byte[] json = Json.bytes(json(key, value));
-        List<MapWatcher> recipients;
-        synchronized (this) {
-            recipients = new ArrayList<>(keyWatchers.getOrDefault(key, Set.of()));
-            if (isChange) {
-                recipients.addAll(prefixWatchers);
-            }
+        watchersOf(key, isChange).forEach(watcher -> watcher.changed(key, version, json));
+    }
+
+    private synchronized List<MapWatcher> watchersOf(String key, boolean isChange) {
+        List<MapWatcher> watchers = new ArrayList<>(keyWatchers.getOrDefault(key, Set.of()));
+        if (isChange) {
+            watchers.addAll(prefixWatchers);
         }
-        recipients.forEach(watcher -> watcher.changed(key, version, json));
+        return watchers;
     }
 
     private static ObjectNode json(String key, Optional<MapValue> value) {

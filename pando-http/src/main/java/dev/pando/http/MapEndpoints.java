@@ -57,7 +57,10 @@ final class MapEndpoints {
     private void all(Exchange exchange) {
         ReplicatedMap map = map();
         if (exchange.wantsEvents()) {
-            watch(exchange, exchange.query("prefix").orElse(""), true);
+            // A read first, so that a watch of a map that cannot be read fails instead of staying silent.
+            exchange.then(
+                    service.within(map.sizeAsync(Consistency.LOCAL)),
+                    size -> watch(exchange, exchange.query("prefix").orElse(""), true));
             return;
         }
         if (exchange.query("prefix").isPresent()) {

@@ -87,11 +87,16 @@ final class MapWatcher implements StreamingResponse.Source {
 
     /** Ends the watch because the member installed a snapshot, so the individual changes are unknown. */
     void snapshotInstalled() {
+        fail(new ProblemException(
+                Problem.COMPACTED,
+                "The watch ended because the member installed a snapshot, which may have skipped changes to the"
+                        + " map. Read the keys you need, then watch again."));
+    }
+
+    /** Ends the watch with a problem event. */
+    void fail(ProblemException why) {
         synchronized (this) {
-            failure = new ProblemException(
-                    Problem.COMPACTED,
-                    "The watch ended because the member installed a snapshot, which may have skipped changes to the"
-                            + " map. Read the keys you need, then watch again.");
+            failure = why;
         }
         outflow().iterate();
     }

@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.MachinesStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -69,11 +70,26 @@ final class PlainEndpoints {
                                 ? "No leader is known in term " + status.term() + "."
                                 : "A majority of the voters is not responding.");
             }
-            status.machines().filter(machines -> machines.haltedIndex() != 0).ifPresent(machines -> {
-                throw new ProblemException(Problem.HALTED, machines.trouble());
-            });
+            service.member().status().machines().ifPresent(this::checkServing);
             exchange.respond(Json.object().put("status", "ready"));
         });
+    }
+
+    /**
+     * Fails if the served map is halted on this member, or if a halt leaves no state machine running. Any other halt
+     * must not make a load balancer take the healthy state machines out of service.
+     */
+    private void checkServing(MachinesStatus machines) {
+        boolean isAnyRunning =
+                machines.details().stream().anyMatch(machine -> machine.state().equals("running"));
+        for (MachinesStatus.MachineStatus machine : machines.details()) {
+            boolean isServed = service.map()
+                    .filter(map -> map.name().equals(machine.name()))
+                    .isPresent();
+            if (machine.haltedIndex() != 0 && (isServed || !isAnyRunning)) {
+                throw new ProblemException(Problem.HALTED, machine.trouble());
+            }
+        }
     }
 
     private void metrics(Exchange exchange) {

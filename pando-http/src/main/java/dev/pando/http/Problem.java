@@ -31,7 +31,11 @@ enum Problem {
             "No leader",
             "Retry at any member. If the error persists, check that a majority of the voters is running."),
     OVERLOADED(503, "The member is overloaded", "Wait briefly, then retry."),
-    HALTED(503, "This member's state machines have halted", "See `machines` in /status, or try another member."),
+    HALTED(
+            503,
+            "A state machine has halted on this member",
+            "See `machines` in /status?local=true, or try another member. A write takes effect when the state machine"
+                    + " resumes, so retry it only with the same Idempotency-Key."),
     CLOSED(503, "The member has stopped", "Try another member."),
     OUTCOME_UNKNOWN(
             504,

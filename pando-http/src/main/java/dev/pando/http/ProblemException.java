@@ -14,6 +14,7 @@ import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.StaleRosterException;
 import dev.pando.StorageFailedException;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +55,7 @@ final class ProblemException extends RuntimeException {
         if (failure instanceof ProblemException problem) {
             return problem;
         }
-        String detail = String.valueOf(failure.getMessage());
+        String detail = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         if (failure instanceof RaftException raft) {
             ProblemException problem = new ProblemException(kindOf(raft), detail, raft.mayHaveTakenEffect(), raft);
             if (raft instanceof CompactedException compacted) {
@@ -106,6 +107,15 @@ final class ProblemException extends RuntimeException {
     ProblemException withPossibleEffect() {
         ProblemException changed = new ProblemException(problem, String.valueOf(getMessage()), true, this);
         changed.more.setAll(more);
+        return changed;
+    }
+
+    /** Converts the failure of a request that changes nothing, and therefore cannot have taken effect. */
+    static ProblemException ofRead(Throwable thrown) {
+        ProblemException problem = of(thrown);
+        ProblemException changed =
+                new ProblemException(problem.problem, String.valueOf(problem.getMessage()), false, problem);
+        changed.more.setAll(problem.more);
         return changed;
     }
 

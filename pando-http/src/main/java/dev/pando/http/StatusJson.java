@@ -2,6 +2,7 @@ package dev.pando.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.Peer;
 import dev.pando.Roster;
 import dev.pando.Status;
@@ -37,8 +38,29 @@ final class StatusJson {
             each.put("appliedIndex", machines.appliedIndex());
             each.put("haltedIndex", machines.haltedIndex());
             each.put("trouble", machines.trouble());
+            ArrayNode details = each.putArray("details");
+            machines.details().forEach(machine -> details.add(machine(status, machine)));
         });
         return node;
+    }
+
+    private static ObjectNode machine(Status status, MachineStatus machine) {
+        return Json.object()
+                .put("name", machine.name())
+                .put("kind", machine.kind())
+                .put("state", machine.state())
+                .put("haltedIndex", machine.haltedIndex())
+                .put("trouble", machine.trouble())
+                .put("skipCommand", machine.haltedIndex() == 0 ? null : skipCommand(status, machine.haltedIndex()));
+    }
+
+    private static String skipCommand(Status status, long index) {
+        String via = status.members().stream()
+                .filter(member -> member.id().equals(status.self()))
+                .map(MemberStatus::address)
+                .findAny()
+                .orElse("HOST:PORT");
+        return "pando skip " + index + " --via " + via;
     }
 
     static ObjectNode members(Status status) {

@@ -52,20 +52,21 @@ final class ConsoleStatesTest {
         open(threeVoters());
 
         assertThat(verdict()).hasText("The cluster is healthy");
-        assertThat(page.locator("#verdict")).containsText(":10001 is the leader in term 7. Any one of the 3 voters can fail.");
+        assertThat(page.locator("#verdict"))
+                .containsText(":10001 is the leader in term 7. Any one of the 3 voters can fail.");
         assertThat(page.locator("#grove svg"))
                 .hasAttribute("aria-label", ":10001 leading; :10002 following; :10003 following");
     }
 
     @Test
     void aSilentMemberIsNamedWithWhatToDo() {
-        open(MadeUpMember.of(
-                member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable")));
+        open(MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable")));
 
         assertThat(verdict()).hasText(":10003 is unresponsive");
         assertThat(page.locator("#verdict"))
-                .containsText("The member has not responded for 12 s. The other members are still working. If one more voter fails, appends will"
-                        + " be blocked. Restart it with its data");
+                .containsText(
+                        "The member has not responded for 12 s. The other members are still working. If one more voter fails, appends will"
+                                + " be blocked. Restart it with its data");
     }
 
     @Test
@@ -79,7 +80,26 @@ final class ConsoleStatesTest {
         assertThat(verdict()).hasText("No quorum: appends are blocked");
         assertThat(page.locator("#verdict"))
                 .containsText("2 of the 3 voters must respond. Unresponsive: :10002, :10003.");
-        assertThat(page.locator("#verdict .also")).hasText("Also: The state machines of :10001 have stopped.");
+        assertThat(page.locator("#verdict .also")).hasText("Also: A state machine has halted on :10001.");
+    }
+
+    @Test
+    void stateMachinesAreListedAndTheJoinCommandNamesTheMap() {
+        MadeUpMember member = threeVoters();
+        member.says("""
+                {"machines": {"haltedIndex": 9, "trouble": "no such seat", "details": [
+                  {"name": "<b>seats", "kind": "pando/map", "state": "halted", "haltedIndex": 9,
+                   "trouble": "no such seat", "skipCommand": "pando skip 9 --via :10001"}]}}
+                """);
+
+        open(member);
+
+        assertThat(verdict()).hasText("State machine '<b>seats' has halted on :10001");
+        assertThat(page.locator("#machines tbody tr > *")).hasText(new String[] {
+            "<b>seats", "pando/map", "halted at entry 9: no such seat", "pando skip 9 --via :10001"
+        });
+        page.locator("#add-member").click();
+        assertThat(page.locator("dialog code")).containsText(" --map '<b>seats'");
     }
 
     @Test
@@ -89,7 +109,7 @@ final class ConsoleStatesTest {
 
         open(member);
 
-        assertThat(verdict()).hasText("The state machines of :10001 have stopped");
+        assertThat(verdict()).hasText("A state machine has halted on :10001");
         assertThat(page.locator("#verdict .detail")).hasText("At entry 9: no such seat");
     }
 
@@ -154,7 +174,9 @@ final class ConsoleStatesTest {
         page.keyboard().press("Enter");
         Locator dialog = page.getByRole(AriaRole.DIALOG);
         assertThat(dialog).hasAccessibleName("Remove :10003 from the cluster?");
-        assertThat(dialog).containsText("The number of voters changes from 3 to 2. The cluster then cannot tolerate another voter failure.");
+        assertThat(dialog)
+                .containsText(
+                        "The number of voters changes from 3 to 2. The cluster then cannot tolerate another voter failure.");
 
         page.keyboard().press("Escape");
         assertThat(dialog).hasCount(0);
@@ -196,7 +218,8 @@ final class ConsoleStatesTest {
 
         assertThat(verdict()).hasText("The cluster is healthy");
         assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
-        assertThat(page.evaluate("getComputedStyle(document.body).backgroundColor")).isEqualTo("rgb(16, 21, 17)");
+        assertThat(page.evaluate("getComputedStyle(document.body).backgroundColor"))
+                .isEqualTo("rgb(16, 21, 17)");
     }
 
     private static MadeUpMember threeVoters() {

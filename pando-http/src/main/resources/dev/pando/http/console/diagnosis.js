@@ -2,6 +2,7 @@
 
 import { counted, span } from "./format.js";
 import { answers, votes } from "./member.js";
+import { printable } from "./payload.js";
 import { majority } from "./quorum.js";
 
 /** How long a failure event is reported as a problem. */
@@ -82,14 +83,18 @@ function noQuorum(status, called) {
 
 /** @param {Map<string, object>} machines the state machine status, by member id */
 function halted(machines, called) {
-  return [...machines]
-    .filter(([, each]) => each && each.haltedIndex !== 0)
-    .map(([id, each]) => ({
-      level: "bad",
-      title: `The state machines of ${called.get(id) ?? "a member"} have stopped`,
-      detail: `At entry ${each.haltedIndex}: ${each.trouble}`,
-      remedy: "Restart the member with an application version that can apply this entry. If all members halt at this entry, you can skip it instead.",
-    }));
+  return [...machines].flatMap(([id, all]) => {
+    // A member of an older version reports one halt, without details.
+    const each = all?.details?.length ? all.details : [all];
+    return each
+      .filter((machine) => machine?.haltedIndex)
+      .map((machine) => ({
+        level: "bad",
+        title: `${machine.name ? `State machine '${printable(machine.name)}'` : "A state machine"} has halted on ${called.get(id) ?? "a member"}`,
+        detail: `At entry ${machine.haltedIndex}: ${printable(machine.trouble)}`,
+        remedy: `Restart the member with an application version that can apply this entry. If all members halt at this entry, you can skip it instead${machine.skipCommand ? `: ${machine.skipCommand}` : "."}`,
+      }));
+  });
 }
 
 function silent(status, called) {

@@ -9,6 +9,7 @@ import { brief, count, span } from "./format.js";
 import { Grove } from "./grove.js";
 import { History } from "./history.js";
 import { LogView } from "./log.js";
+import { showMachines } from "./machines.js";
 import { Members } from "./members.js";
 import { names } from "./names.js";
 import { every } from "./pulse.js";
@@ -75,6 +76,7 @@ function showCluster(status, called) {
   const own = status.members.find((member) => member.id === watch.own?.self);
   grove.show(status, called, figures.perSecond > 0);
   members.show(status, called, own?.id);
+  showMachines($("machines"), (watch.own ?? status).machines);
   timeline.show(watch.events);
   tellFacts(status);
   say($("seen-by"), own ? `as seen by ${own.address}` : "");

@@ -4,6 +4,7 @@ import { demote, promote, remove, transfer } from "./api.js";
 import { confirmOrder, showCommand } from "./dialogs.js";
 import { el, keep, say, set } from "./dom.js";
 import { count, span } from "./format.js";
+import { joinNeeds } from "./machines.js";
 import { answers, condition, inOrder, votes } from "./member.js";
 import { consequence } from "./quorum.js";
 
@@ -143,11 +144,13 @@ export class Members {
 
   #add() {
     const via = this.#status?.members.find((member) => member.id === this.#own)?.address ?? "HOST:PORT";
+    const { flag, others } = joinNeeds(this.#status?.machines);
     showCommand(
       "Add a member",
       "Run this on the new member's host:",
-      `pando join --listen :10240 --data pando-data/new --via ${via}`,
+      `pando join --listen :10240 --data pando-data/new --via ${via}${flag}`,
       [
+        ...(others.length ? [`The cluster will reject this command, because the CLI cannot run these state machines: ${others.join(", ")}. Join with your application instead.`] : []),
         "It appears here as a learner, receives the log, and becomes a voter when it has caught up.",
         "Choose another port if this one is in use, and add the same security options as on the other members.",
       ],

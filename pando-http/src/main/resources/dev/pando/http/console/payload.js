@@ -4,17 +4,25 @@
 // eslint-disable-next-line no-control-regex
 const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
 
-const KINDS = { config: "the membership changed", noop: "a leader began its term, or a client renewed its session", session: "a session was opened" };
+const KINDS = { config: "the membership changed", noop: "a leader began its term or recorded the time, or a client renewed its session", session: "a session was opened" };
 
 /** Formats the start of an entry as text or hex, up to about `limit` characters. */
 export function shown(entry, form, limit) {
+  if (entry.note !== undefined) {
+    return printable(entry.note.slice(0, limit));
+  }
   if (entry.kind !== "data") {
     return KINDS[entry.kind] ?? entry.kind;
   }
   if (form === "hex" || entry.payload === undefined) {
     return hex(bytesOf(entry, Math.ceil(limit / 3)));
   }
-  return entry.payload.slice(0, limit).replace(UNSEEN, visible);
+  return printable(entry.payload.slice(0, limit));
+}
+
+/** Replaces the characters that are invisible or that change the text direction by visible ones. */
+export function printable(text) {
+  return text.replace(UNSEEN, visible);
 }
 
 export function size(entry) {

@@ -1,0 +1,51 @@
+package dev.pando.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Member;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The endpoints that skip a command and retire a state machine. A name is sent in the body, because clients and proxies
+ * rewrite some valid names in a path, such as {@code ..}.
+ */
+final class MachineEndpoints {
+    private final ServerContext service;
+    private final Member member;
+
+    MachineEndpoints(ServerContext service) {
+        this.service = service;
+        this.member = service.member();
+    }
+
+    List<Route> routes() {
+        return List.of(Route.guarded("POST", "/skip", this::skip), Route.guarded("POST", "/retirement", this::retire));
+    }
+
+    private void skip(Exchange exchange) {
+        CompletableFuture<Void> skipped = exchange.jsonBody("index").thenCompose(body -> skip(body.path("index")));
+        exchange.then(skipped, done -> exchange.respond(204));
+    }
+
+    private CompletableFuture<Void> skip(JsonNode index) {
+        if (!(index.canConvertToExactIntegral() && index.canConvertToLong() && index.longValue() >= 1)) {
+            throw ProblemException.invalid("'index' must be an integer from 1 to 2^63 - 1; see `machines` in /status.");
+        }
+        try {
+            return service.within(member.skipAsync(index.longValue()));
+        } catch (IllegalArgumentException e) { // the request is valid, but this member is not halted at that index
+            throw new ProblemException(Problem.NOT_DONE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void retire(Exchange exchange) {
+        CompletableFuture<Void> retired = exchange.jsonBody("machine").thenCompose(body -> {
+            JsonNode name = body.path("machine");
+            if (!name.isTextual()) {
+                throw ProblemException.invalid("'machine' must be a state machine's name; see `machines` in /status.");
+            }
+            return member.retireAsync(name.textValue());
+        });
+        exchange.then(retired, done -> exchange.respond(204));
+    }
+}

@@ -1,0 +1,207 @@
+package dev.pando.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.MachineHaltedException;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Skipping, retiring, and requests for state machines that are halted, retired or pending. */
+@Timeout(120)
+class MachineEndpointsTest {
+    private static final MachineType<String, String> LEDGER =
+            new MachineType<>("../<b>ö?#%", Codec.strings(), Codec.strings(), "ledger");
+
+    private final ServedMap map = new ServedMap("settings");
+    private final RaftOptions options = Raft.options()
+            .ephemeral()
+            .electionTimeout(Duration.ofMillis(500))
+            .machine(LEDGER, () -> new Fragile<>("poison"::equals, () -> "done"));
+    private final HttpOptions http = HttpServer.options().map(map);
+
+    @Test
+    void aHaltIsShownAndSkippedWhileTheMapServes() {
+        try (Member member = map.register(options).start(":0");
+                HttpServer server = http.start(member, ":0")) {
+            Client client = new Client(server);
+            MachineHaltedException halt = halt(member);
+
+            assertThat(client.send("PUT", "/map/k", "v").status()).isEqualTo(200);
+            JsonNode status = client.get("/status").json();
+            assertThat(OpenApi.of(client).violations("Status", status)).isEmpty();
+            assertThat(status.at("/machines/details")).isEqualTo(Client.json("""
+                    [{"name": "../<b>ö?#%%", "kind": "ledger", "state": "halted", "haltedIndex": %1$d, "trouble": "%2$s",
+                      "skipCommand": "pando skip %1$d --via %3$s"},
+                     {"name": "settings", "kind": "pando/map", "state": "running", "haltedIndex": 0, "trouble": "",
+                      "skipCommand": null}]
+                    """.formatted(
+                            halt.index(), halt.getMessage(), member.self().address())));
+            assertThat(client.get("/health/ready").status()).isEqualTo(200);
+
+            assertProblem(client.postJson("/skip", "{\"index\": 1}"), Problem.NOT_DONE, false);
+            assertThat(client.postJson("/skip", "{\"index\": " + halt.index() + "}")
+                            .status())
+                    .isEqualTo(204);
+            assertThat(member.machine(LEDGER).submit("after")).isEqualTo("done");
+            assertThat(client.get("/log").lines().stream().flatMap(entry -> entry.findValuesAsText("note").stream()))
+                    .containsExactly("request to skip entry " + halt.index());
+        }
+    }
+
+    @Test
+    void aHaltedMapFailsOnlyItsOwnRoutes() {
+        MachineType<?, ?> type = map.register(Raft.options()).machines().get(0).type();
+        try (Member member = withFailing(type).start(":0");
+                HttpServer server = http.start(member, ":0")) {
+            Client client = new Client(server);
+
+            assertProblem(client.send("PUT", "/map/k", "v"), Problem.HALTED, true);
+            assertProblem(client.get("/map/k"), Problem.HALTED, false);
+            assertProblem(client.get("/health/ready"), Problem.HALTED, false);
+            assertThat(List.of("/status", "/members", "/log", "/events", "/health/live"))
+                    .allMatch(path -> client.get(path).status() == 200);
+            assertThat(client.send("POST", "/sessions", "").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aRetiredMapRejectsRequestsDefinitely() {
+        try (Member member = map.register(options).start(":0");
+                HttpServer server = http.start(member, ":0")) {
+            Client client = new Client(server);
+            assertThat(client.send("PUT", "/map/k", "v").status()).isEqualTo(200);
+
+            assertThat(retire(client, "settings").status()).isEqualTo(204);
+
+            assertProblem(client.send("PUT", "/map/k", "v"), Problem.NOT_DONE, false);
+            String key =
+                    client.send("POST", "/sessions", "").json().get("session").asText() + "/1";
+            assertProblem(client.send("PUT", "/map/k", "v", "Idempotency-Key", key), Problem.NOT_DONE, false);
+            assertProblem(client.get("/map/k"), Problem.NOT_DONE, false);
+            try (Client.Stream watch = client.follow("/map")) {
+                assertThat(watch.status()).isEqualTo(409);
+            }
+            assertProblem(retire(client, "other"), Problem.NOT_DONE, false);
+            assertThat(retire(client, LEDGER.name()).status()).isEqualTo(204);
+        }
+    }
+
+    @Test
+    void aPendingMapRejectsWritesDefinitely() {
+        try (Member seed = options.start(":0");
+                Member member =
+                        map.register(options).join(":0", List.of(seed.self().address()));
+                HttpServer server = http.start(member, ":0")) {
+            assertProblem(new Client(server).send("PUT", "/map/k", "v"), Problem.NOT_DONE, false);
+            assertProblem(new Client(server).get("/map/k"), Problem.NO_VALUE, false);
+        }
+    }
+
+    @Test
+    void aRawAppendIsRejectedDefinitely() {
+        try (Member member = options.start(":0");
+                HttpServer server = HttpServer.start(member, ":0")) {
+            Client client = new Client(server);
+            String payload = "{\"payload\": \"x\"}";
+            String key =
+                    client.send("POST", "/sessions", "").json().get("session").asText() + "/1";
+
+            assertProblem(client.postJson("/log", payload), Problem.NOT_SERVED, false);
+            assertProblem(client.post("/log", Exchange.LINES, payload), Problem.NOT_SERVED, false);
+            assertProblem(client.postJson("/log", payload, "Idempotency-Key", key), Problem.NOT_SERVED, false);
+        }
+    }
+
+    @Test
+    void badInputFailsOnlyItsRequest() {
+        try (Member member = map.register(options.maxEntryBytes(1_024)).start(":0");
+                HttpServer server = http.start(member, ":0")) {
+            Client client = new Client(server);
+            String oversized = "/map/" + "k".repeat(2_000);
+
+            assertProblem(client.send("PUT", oversized, "v"), Problem.TOO_LARGE, false);
+            assertThat(client.get(oversized).status()).isIn(404, 413);
+            assertProblem(client.send("PUT", "/map/%ED%A0%80", "v"), Problem.INVALID_REQUEST, false);
+            for (String body : List.of("{}", "{\"index\": 0}", "{\"index\": \"7\"}", "{\"index\": 1.5}")) {
+                assertProblem(client.postJson("/skip", body), Problem.INVALID_REQUEST, false);
+            }
+            assertProblem(client.postJson("/retirement", "{\"machine\": 7}"), Problem.INVALID_REQUEST, false);
+            assertProblem(retire(client, ""), Problem.INVALID_REQUEST, false);
+            assertProblem(retire(client, "x".repeat(101)), Problem.INVALID_REQUEST, false);
+            assertThat(client.send("PUT", "/map/k", "v").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void skippingAndRetiringNeedTheToken() {
+        try (Member member = options.start(":0");
+                HttpServer server =
+                        HttpServer.options().token("0123456789abcdef").start(member, ":0")) {
+            assertProblem(new Client(server).postJson("/skip", "{\"index\": 1}"), Problem.TOKEN_NEEDED, false);
+            assertProblem(retire(new Client(server), LEDGER.name()), Problem.TOKEN_NEEDED, false);
+        }
+    }
+
+    private <C, R> RaftOptions withFailing(MachineType<C, R> type) {
+        return options.machine(
+                type,
+                () -> new Fragile<C, R>(command -> true, () -> {
+                    throw new IllegalStateException("no result");
+                }));
+    }
+
+    private static Client.Answer retire(Client client, String name) {
+        return client.postJson("/retirement", Json.object().put("machine", name).toString());
+    }
+
+    private static MachineHaltedException halt(Member member) {
+        return catchThrowableOfType(
+                MachineHaltedException.class, () -> member.machine(LEDGER).submit("poison"));
+    }
+
+    private static void assertProblem(Client.Answer answer, Problem problem, boolean mayHaveTakenEffect) {
+        assertThat(List.of(
+                        answer.status(),
+                        answer.json().path("type").asText(),
+                        answer.json().path("mayHaveTakenEffect").asBoolean()))
+                .as(answer.text())
+                .isEqualTo(List.of(problem.status(), problem.type(), mayHaveTakenEffect));
+    }
+
+    /** Fails on the commands that match, and returns a fixed result for the others. */
+    private record Fragile<C, R>(Predicate<C> isPoison, Supplier<R> result) implements StateMachine<C, R> {
+        @Override
+        public R apply(CommandContext context, C command) {
+            if (isPoison.test(command)) {
+                throw new IllegalStateException("poisoned");
+            }
+            return result.get();
+        }
+
+        @Override
+        public R query(C query) {
+            return result.get();
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {}
+    }
+}
