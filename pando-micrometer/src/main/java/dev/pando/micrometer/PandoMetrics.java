@@ -85,7 +85,7 @@ public final class PandoMetrics implements MeterBinder {
                     .leaders());
             gauge(
                     "pando.machines.halted",
-                    "1 if the member's state machines halted on a command that they cannot apply.",
+                    "1 if any state machine is halted on the member, otherwise 0.",
                     status ->
                             status.machines().filter(m -> m.haltedIndex() != 0).isPresent() ? 1 : 0);
         }

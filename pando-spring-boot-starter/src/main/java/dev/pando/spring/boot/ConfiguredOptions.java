@@ -33,6 +33,9 @@ final class ConfiguredOptions {
         if (properties.readReplica()) {
             options = options.readReplica();
         }
+        if (properties.acceptMixedLog()) {
+            options = options.acceptMixedLog();
+        }
         return options;
     }
 

@@ -8,8 +8,9 @@ import org.springframework.boot.actuate.health.Health;
 
 /**
  * Reports the member's health: UP if a command sent through it could be committed now, OUT_OF_SERVICE while the cluster
- * has no leader or quorum (temporary), and DOWN if the member or its state machines have stopped (permanent). Reads
- * only local state, so the check is cheap.
+ * has no leader or quorum (temporary), and DOWN if the member has stopped or a halt leaves no state machine running.
+ * Any other halt is only a detail, because DOWN would take the healthy state machines out of service. Reads only local
+ * state, so the check is cheap.
  */
 final class MemberHealthIndicator extends AbstractHealthIndicator {
     private final Member member;
@@ -30,15 +31,24 @@ final class MemberHealthIndicator extends AbstractHealthIndicator {
                 .withDetail("appliedIndex", status.appliedIndex())
                 .withDetail("spareVoters", status.spareVoters());
         String trouble = status.machines().map(MachinesStatus::trouble).orElse("");
+        if (!trouble.isEmpty()) {
+            health.withDetail("trouble", trouble);
+        }
         if (member.closed().isDone()) {
             health.down().withDetail("trouble", "The member has stopped.");
-        } else if (!trouble.isEmpty()) {
-            health.down().withDetail("trouble", trouble);
+        } else if (!trouble.isEmpty() && !isAnyMachineRunning(status)) {
+            health.down();
         } else if (status.canCommit()) {
             health.up();
         } else {
             health.outOfService()
                     .withDetail("trouble", "The cluster cannot commit entries: it has no leader or no quorum.");
         }
+    }
+
+    private static boolean isAnyMachineRunning(Status status) {
+        return status.machines().stream()
+                .flatMap(machines -> machines.details().stream())
+                .anyMatch(machine -> machine.state().equals("running"));
     }
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -34,12 +35,14 @@ import org.springframework.util.unit.DataSize;
  * @param joinTimeout Timeout for joining and leaving.
  * @param appendTimeout Timeout for commands and reads.
  * @param maxEntrySize Maximum size of a command, up to 64 MB. Must be the same on all members.
- * @param maps Names of replicated maps; each becomes a bean of that name. Like all state machines, they must be the
- *     same on all members from their first start.
+ * @param maps Names of replicated maps; each becomes a bean of that name. Like any state machine, a map is
+ *     usable once every member has it.
  * @param counters Names of replicated counters; each becomes a bean of that name.
  * @param locks Names of replicated locks; each becomes a bean of that name.
  * @param elections Names of leader elections; each becomes a bean of that name.
  * @param queues Names of replicated queues; each becomes a bean of that name.
+ * @param acceptMixedLog Whether to open a log that holds both raw entries and commands. With state machines, the raw
+ *     entries are given up; without them, the log is raw.
  */
 @ConfigurationProperties("pando")
 public record PandoProperties(
@@ -62,7 +65,58 @@ public record PandoProperties(
         @DefaultValue List<String> counters,
         @DefaultValue List<String> locks,
         @DefaultValue List<String> elections,
-        @DefaultValue List<String> queues) {
+        @DefaultValue List<String> queues,
+        @DefaultValue("false") boolean acceptMixedLog) {
+
+    /** The constructor that Spring binds the properties with. */
+    @ConstructorBinding
+    public PandoProperties {}
+
+    /** Creates properties that do not accept a mixed log. */
+    public PandoProperties(
+            boolean enabled,
+            String listen,
+            @Nullable String advertise,
+            @Nullable Path dataDir,
+            List<String> join,
+            boolean found,
+            @Nullable Tls tls,
+            boolean insecure,
+            boolean readReplica,
+            int priority,
+            boolean leaveOnStop,
+            @Nullable Duration electionTimeout,
+            @Nullable Duration joinTimeout,
+            @Nullable Duration appendTimeout,
+            @Nullable DataSize maxEntrySize,
+            List<String> maps,
+            List<String> counters,
+            List<String> locks,
+            List<String> elections,
+            List<String> queues) {
+        this(
+                enabled,
+                listen,
+                advertise,
+                dataDir,
+                join,
+                found,
+                tls,
+                insecure,
+                readReplica,
+                priority,
+                leaveOnStop,
+                electionTimeout,
+                joinTimeout,
+                appendTimeout,
+                maxEntrySize,
+                maps,
+                counters,
+                locks,
+                elections,
+                queues,
+                false);
+    }
 
     /**
      * TLS files in PEM format. They are reloaded when they change.
