@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.MachinesStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -69,7 +70,7 @@ final class PlainEndpoints {
                                 ? "No leader is known in term " + status.term() + "."
                                 : "A majority of the voters is not responding.");
             }
-            status.machines().filter(machines -> machines.haltedIndex() != 0).ifPresent(machines -> {
+            service.member().status().machines().filter(machines -> machines.haltedIndex() != 0).ifPresent(machines -> {
                 throw new ProblemException(Problem.HALTED, machines.trouble());
             });
             exchange.respond(Json.object().put("status", "ready"));

@@ -14,6 +14,7 @@ import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.StaleRosterException;
 import dev.pando.StorageFailedException;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,6 +107,15 @@ final class ProblemException extends RuntimeException {
     ProblemException withPossibleEffect() {
         ProblemException changed = new ProblemException(problem, String.valueOf(getMessage()), true, this);
         changed.more.setAll(more);
+        return changed;
+    }
+
+    /** Converts the failure of a request that changes nothing, and therefore cannot have taken effect. */
+    static ProblemException ofRead(Throwable thrown) {
+        ProblemException problem = of(thrown);
+        ProblemException changed =
+                new ProblemException(problem.problem, String.valueOf(problem.getMessage()), false, problem);
+        changed.more.setAll(problem.more);
         return changed;
     }
 

@@ -14,12 +14,12 @@ final class MachineMutants {
                     "Machines that begin from a snapshot begin with nothing.",
                     RAFT.edit(
                             "runtime/statemachine/HostedMachines",
-                            "machine.machine().restore(content);",
+                            "machine.restore(content);",
                             "content.skip(0);")),
             Mutant.of(
                     "s19-read-before-it-was-carried-out",
                     "A read is answered when its index is committed, carried out here or not.",
-                    RAFT.edit("runtime/statemachine/MachineReader", "waiters.await(readIndex,", "waiters.await(0,")),
+                    RAFT.edit("runtime/statemachine/MachineReader", "waiters.await(index,", "waiters.await(0,")),
             Mutant.of(
                     "s19-read-does-not-ask-the-leader",
                     "A linearizable read is answered at what this member knows to be committed.",

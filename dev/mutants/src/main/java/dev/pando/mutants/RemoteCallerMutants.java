@@ -52,13 +52,13 @@ final class RemoteCallerMutants {
                     "leader-accepts-oversized-payload",
                     "Only the sender checks the size of a payload.",
                     RAFT.edit(
-                            "runtime/append/AppendAdmission",
+                            "runtime/catalog/CommandValidator",
                             "payload.length > node.config().maxEntryBytes()",
                             "false")),
             Mutant.of(
                     "client-may-skip-commands",
                     "A client can submit the admin operation that skips a command.",
-                    RAFT.edit("runtime/append/AppendAdmission", "isSkip && session.owner() == null", "false")),
+                    RAFT.edit("runtime/catalog/CommandValidator", "return sender == null ? invalid(", "return machine < 0 ? invalid(")),
             Mutant.of(
                     "member-opens-session-of-another",
                     "A member can open a session in another member's name.",

@@ -8,7 +8,7 @@ import org.springframework.boot.actuate.health.Health;
 
 /**
  * Reports the member's health: UP if a command sent through it could be committed now, OUT_OF_SERVICE while the cluster
- * has no leader or quorum (temporary), and DOWN if the member or its state machines have stopped (permanent). Reads
+ * has no leader or quorum (temporary), and DOWN if the member has stopped or a state machine has halted (permanent). Reads
  * only local state, so the check is cheap.
  */
 final class MemberHealthIndicator extends AbstractHealthIndicator {
