@@ -178,4 +178,21 @@ final class ContainmentTest {
                     .withMessageContaining("is retired");
         }
     }
+
+    @Test
+    void aRestoredBackupKeepsTheCatalog() throws IOException {
+        Path backup = dir.resolve("backup");
+        try (Member member = words("a").machine(OTHER, WordCount::new).start(":0");
+                PandoClient client = PandoClient.connect(List.of(member.self().address()));
+                OutputStream out = Files.newOutputStream(backup)) {
+            member.retire("other");
+            client.backup(out);
+        }
+
+        try (Member member = words("b").machine(OTHER, WordCount::new).restore(":0", backup)) {
+            assertThatExceptionOfType(NotDoneException.class)
+                    .isThrownBy(() -> member.machine(OTHER).submit("tree"))
+                    .withMessageContaining("is retired");
+        }
+    }
 }

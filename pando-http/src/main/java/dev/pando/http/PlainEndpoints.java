@@ -1,6 +1,5 @@
 package dev.pando.http;
 
-import dev.pando.MachinesStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -70,9 +69,13 @@ final class PlainEndpoints {
                                 ? "No leader is known in term " + status.term() + "."
                                 : "A majority of the voters is not responding.");
             }
-            service.member().status().machines().filter(machines -> machines.haltedIndex() != 0).ifPresent(machines -> {
-                throw new ProblemException(Problem.HALTED, machines.trouble());
-            });
+            service.member()
+                    .status()
+                    .machines()
+                    .filter(machines -> machines.haltedIndex() != 0)
+                    .ifPresent(machines -> {
+                        throw new ProblemException(Problem.HALTED, machines.trouble());
+                    });
             exchange.respond(Json.object().put("status", "ready"));
         });
     }

@@ -14,7 +14,6 @@ import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.StaleRosterException;
 import dev.pando.StorageFailedException;
-import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

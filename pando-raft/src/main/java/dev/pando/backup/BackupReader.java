@@ -4,6 +4,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.InvalidEntryException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.UnknownEntryException;
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.ProtocolLevel;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ public final class BackupReader implements AutoCloseable {
     private long lastTerm;
     private long lastTimeMs;
     private int level = ProtocolLevel.LOWEST;
+    private List<CatalogEntry> machines = List.of();
     private boolean isAtEnd;
 
     public interface Source {
@@ -39,8 +42,19 @@ public final class BackupReader implements AutoCloseable {
         String name();
     }
 
-    /** @param level the protocol level that the log reached, which may be needed to read its entries */
-    public record Summary(ClusterId cluster, long lastIndex, long lastTerm, long lastTimeMs, int level) {}
+    /**
+     * What a backup holds.
+     *
+     * @param level the protocol level that the log reached, which may be needed to read its entries
+     * @param machines the latest catalog of state machines
+     */
+    public record Summary(
+            ClusterId cluster,
+            long lastIndex,
+            long lastTerm,
+            long lastTimeMs,
+            int level,
+            List<CatalogEntry> machines) {}
 
     private BackupReader(String name, InputStream source) throws IOException {
         this.name = name;
@@ -85,7 +99,13 @@ public final class BackupReader implements AutoCloseable {
             while (entry != null) {
                 entry = reader.next();
             }
-            return new Summary(reader.cluster, reader.lastIndex, reader.lastTerm, reader.lastTimeMs, reader.level);
+            return new Summary(
+                    reader.cluster,
+                    reader.lastIndex,
+                    reader.lastTerm,
+                    reader.lastTimeMs,
+                    reader.level,
+                    reader.machines);
         }
     }
 
@@ -132,14 +152,16 @@ public final class BackupReader implements AutoCloseable {
         lastTerm = entry.term();
         lastTimeMs = entry.timeMs();
         if (entry.kind() == EntryKind.CONFIG) {
-            level = Math.max(level, level(entry));
+            Configuration configuration = decode(entry);
+            level = Math.max(level, configuration.level());
+            machines = configuration.machines();
         }
         return entry;
     }
 
-    private int level(LogEntry configuration) throws BackupException {
+    private Configuration decode(LogEntry configuration) throws BackupException {
         try {
-            return Configuration.decode(configuration.payload()).level();
+            return Configuration.decode(configuration.payload());
         } catch (IllegalArgumentException e) {
             throw tooNew(configuration.index(), e);
         }

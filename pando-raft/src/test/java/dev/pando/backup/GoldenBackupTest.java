@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +47,7 @@ final class GoldenBackupTest {
     @Test
     void itIsReadAndWouldBeWrittenTheSameToday() throws IOException {
         assertThat(BackupReader.check(source(GOLDEN)))
-                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 2, 1, 20, 1));
+                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 2, 1, 20, 1, List.of()));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         BackupWriter writer = new BackupWriter(out, new ClusterId(1, 2));
         writer.write(LogEntry.encode(BackupFormat.GROUP, 1, 1, 10, Proposal.data("a".getBytes(UTF_8))));

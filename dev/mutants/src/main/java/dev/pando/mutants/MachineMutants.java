@@ -12,10 +12,7 @@ final class MachineMutants {
             Mutant.of(
                     "s18-machines-begin-empty",
                     "Machines that begin from a snapshot begin with nothing.",
-                    RAFT.edit(
-                            "runtime/statemachine/HostedMachines",
-                            "machine.restore(content);",
-                            "content.skip(0);")),
+                    RAFT.edit("runtime/statemachine/HostedMachines", "machine.restore(content);", "content.skip(0);")),
             Mutant.of(
                     "s19-read-before-it-was-carried-out",
                     "A read is answered when its index is committed, carried out here or not.",

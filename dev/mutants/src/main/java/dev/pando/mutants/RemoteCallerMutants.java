@@ -58,7 +58,10 @@ final class RemoteCallerMutants {
             Mutant.of(
                     "client-may-skip-commands",
                     "A client can submit the admin operation that skips a command.",
-                    RAFT.edit("runtime/catalog/CommandValidator", "return sender == null ? invalid(", "return machine < 0 ? invalid(")),
+                    RAFT.edit(
+                            "runtime/catalog/CommandValidator",
+                            "return sender == null ? invalid(",
+                            "return machine < 0 ? invalid(")),
             Mutant.of(
                     "member-opens-session-of-another",
                     "A member can open a session in another member's name.",

@@ -107,10 +107,11 @@ public final class AppendRouter {
             return;
         }
         // An older leader cannot be told which state machine the client means.
-        Packet.Refusal problem =
-                target == null || !peers.isOpen(leader) ? null : validator.checkMachine(append.machine(), target, null);
+        String problem = target == null ? null : validator.checkTargetLocally(append.machine(), target);
         if (problem != null) {
-            node.respond(client, AppendAdmission.rejection(append, problem, append.firstSequence()));
+            node.respond(
+                    client,
+                    AppendAdmission.rejection(append, AppendAdmission.invalid(problem), append.firstSequence()));
         } else {
             route(forwarded(append, null), null, rejection -> node.respond(client, rejection));
         }

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -42,7 +41,7 @@ public final class MemberSession {
     private final Executor callbacks;
     private final LongSupplier random;
     private final int retryTicks;
-    private final Function<PendingAppend<?>, @Nullable String> precheck;
+    private final Precheck precheck;
     private final LongConsumer opener;
     private final Consumer<Packet.Append> sender;
     private final Consumer<List<CommittedCommands>> resultWaiters;
@@ -72,10 +71,16 @@ public final class MemberSession {
 
     private @Nullable RaftException closeCause;
 
+    /** Checks an append before it gets a sequence number. */
+    public interface Precheck {
+        /** Returns why the payload must not be sent, or null if it may. */
+        @Nullable
+        String problemWith(int machine, byte[] payload);
+    }
+
     /**
      * @param callbacks completes the callers' futures, off the node's loop
      * @param random supplies 64 random bits, not 0
-     * @param precheck returns why an append must not be sent, or null if it may
      * @param opener asks the leader to open a session
      * @param sender sends an append to the leader; may call {@link #rejected} before it returns
      * @param resultWaiters receives committed commands that await their results, in log order
@@ -85,7 +90,7 @@ public final class MemberSession {
             Executor callbacks,
             LongSupplier random,
             int retryTicks,
-            Function<PendingAppend<?>, @Nullable String> precheck,
+            Precheck precheck,
             LongConsumer opener,
             Consumer<Packet.Append> sender,
             Consumer<List<CommittedCommands>> resultWaiters) {
@@ -127,7 +132,7 @@ public final class MemberSession {
             return;
         }
         for (PendingAppend<?> append : appends) {
-            String problem = precheck.apply(append);
+            String problem = precheck.problemWith(append.machine(), append.payload());
             if (problem == null) {
                 unsent.add(append);
             } else if (append.withdraw()) {

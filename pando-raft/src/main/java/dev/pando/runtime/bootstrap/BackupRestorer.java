@@ -93,7 +93,8 @@ public final class BackupRestorer {
     /** Builds a configuration entry with only the new member, in a term later than any in the backup. */
     private LogEntry singleMemberEntry(HardState term, Identity identity) {
         Configuration alone = Configuration.of(new Server(identity.member(), identity.advertised()))
-                .atLevel(summary.level());
+                .atLevel(summary.level())
+                .withMachines(summary.machines());
         return LogEntry.encode(
                 NodeConfig.GROUP,
                 summary.lastIndex() + 1,

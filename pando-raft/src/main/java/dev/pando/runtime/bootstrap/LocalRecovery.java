@@ -9,6 +9,7 @@ import dev.pando.core.StoredLog;
 import dev.pando.core.TermRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
@@ -157,11 +158,16 @@ public final class LocalRecovery implements Recovery {
         HardState before = store.recoveredHardState();
         HardState after = new HardState(before.term() + 1, identity.member());
         int level = log.configurations().stream() // existing entries may need the highest level that the log reached
-                .mapToInt(known -> known.configuration().level())
+                .mapToInt(each -> each.configuration().level())
                 .max()
                 .orElse(ProtocolLevel.LOWEST);
+        List<StoredLog.ConfigurationAt> known = log.configurations();
+        List<CatalogEntry> machines = known.isEmpty()
+                ? List.of()
+                : known.get(known.size() - 1).configuration().machines();
         Configuration alone = Configuration.of(new Server(identity.member(), identity.advertised()))
-                .atLevel(level);
+                .atLevel(level)
+                .withMachines(machines);
         LogEntry entry = LogEntry.encode(
                 NodeConfig.GROUP,
                 store.lastIndex() + 1,

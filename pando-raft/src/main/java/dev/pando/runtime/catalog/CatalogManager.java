@@ -2,6 +2,7 @@ package dev.pando.runtime.catalog;
 
 import dev.pando.core.Event;
 import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.MachineRegistry;
@@ -134,6 +135,14 @@ public final class CatalogManager {
         return derived.isEmpty()
                 ? "No state machine is registered on all members."
                 : progress.haltMessage(acceptsMixedLog);
+    }
+
+    /** Returns whether a member is known to lack a state machine that the cluster uses, and so should not lead. */
+    public boolean lacksUsedMachine(MemberId member) {
+        return node.configuration().machines().stream()
+                .anyMatch(entry -> !entry.isRetired()
+                        && members.lacks(member, entry)
+                        && usage.isUsed(MachineRegistry.idOf(entry.name())));
     }
 
     /** Returns why a server that is not a member yet may not join, or null if it may. */

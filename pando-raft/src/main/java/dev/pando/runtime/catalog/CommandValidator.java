@@ -84,8 +84,25 @@ public final class CommandValidator {
         if (problem != null) {
             return invalid(problem);
         }
+        if (listed != null && usage.isUsed(machine) && registry.type(machine) == null && isAnyOtherVoterFit(listed)) {
+            return new Refusal(
+                    Refusal.Code.BUSY,
+                    null,
+                    "The leader lacks this state machine and is transferring its leadership; retry.");
+        }
         boolean isUnlisted = listed == null && hasCatalog();
         return !isUnlisted && usage.isUsed(machine) ? null : checkFirstUse(entry, isUnlisted);
+    }
+
+    private boolean isAnyOtherVoterFit(CatalogEntry entry) {
+        return node.configuration().voters().stream()
+                .anyMatch(voter -> node.isResponsive(voter.id()) && !members.lacks(voter.id(), entry));
+    }
+
+    /** Returns why the name or kind that a client means is not this member's, or null if it is or might be. */
+    public @Nullable String checkTargetLocally(int machine, Packet.MachineRef target) {
+        CatalogEntry entry = registered(machine);
+        return entry == null ? null : checkTarget(entry, target);
     }
 
     private boolean allowsRawEntries() {

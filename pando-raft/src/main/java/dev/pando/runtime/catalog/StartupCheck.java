@@ -78,7 +78,7 @@ public final class StartupCheck {
 
     private static @Nullable String withoutCatalog(
             List<Packet.MachineRef> registered, Contents found, boolean acceptsMixedLog) {
-        if (registered.isEmpty() && (found.snapshotMachines() != null || (found.hasMachines() && !found.isRaw()))) {
+        if (registered.isEmpty() && found.hasMachines() && !found.isRaw()) {
             return Mismatches.noMachines();
         }
         if (!registered.isEmpty() && (found.isSnapshotRaw() || (found.isRaw() && !found.hasMachines()))) {

@@ -6,6 +6,7 @@ import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.peer.PeerConnections;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +22,14 @@ public final class LeaderPriorityMonitor {
 
     private final NodeContext node;
     private final PeerConnections peers;
+    private final Predicate<MemberId> isUnfit;
 
     /** Ticks since this member became leader or last attempted a transfer. */
     private int ticks;
 
-    public LeaderPriorityMonitor(NodeContext node, PeerConnections peers) {
+    /** @param isUnfit whether a member lacks a state machine in use; it then ranks below every priority */
+    public LeaderPriorityMonitor(NodeContext node, PeerConnections peers, Predicate<MemberId> isUnfit) {
+        this.isUnfit = isUnfit;
         this.node = node;
         this.peers = peers;
     }
@@ -42,7 +46,10 @@ public final class LeaderPriorityMonitor {
         MemberId preferred = preferred();
         if (preferred != null) {
             ticks = 0;
-            node.log().info("Transferring leadership to member {}, which has a higher priority.", preferred.brief());
+            node.log()
+                    .info(
+                            "Transferring leadership to member {}, which has a higher priority or a state machine that this member lacks.",
+                            preferred.brief());
             node.request(id -> new Event.Transfer(id, preferred), this::onOutcome);
         }
     }
@@ -58,10 +65,11 @@ public final class LeaderPriorityMonitor {
      * if there is none.
      */
     private @Nullable MemberId preferred() {
-        int highest = node.config().options().priority();
+        int highest = isUnfit.test(node.self()) ? -1 : node.config().options().priority();
         FollowerStatus best = null;
         for (FollowerStatus follower : node.core().followers()) {
-            int priority = isReady(follower) ? peers.priority(follower.member()) : 0;
+            int priority =
+                    isReady(follower) && !isUnfit.test(follower.member()) ? peers.priority(follower.member()) : -1;
             boolean isBetter = best != null && priority == highest && follower.matchIndex() > best.matchIndex();
             if (priority > highest || isBetter) {
                 highest = priority;

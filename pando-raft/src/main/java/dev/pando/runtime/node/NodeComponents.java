@@ -135,14 +135,14 @@ public final class NodeComponents {
                 node.core()::durableIndex,
                 pipeline::applied,
                 repairCoordinator::found);
-        priorityMonitor = new LeaderPriorityMonitor(node, peers);
+        priorityMonitor = new LeaderPriorityMonitor(node, peers, catalog::lacksUsedMachine);
         stalledLeader = new StalledLeaderMonitor(node);
         memberSession = new MemberSession(
                 loops.node,
                 loops.callbacks,
                 resources.environment()::random,
                 config.electionTicks(),
-                append -> validator.checkBeforeSending(append.machine(), append.payload()),
+                validator::checkBeforeSending,
                 this::openOwnSession,
                 this::appendOwn,
                 this::awaitResults);

@@ -291,8 +291,9 @@ final class EntryApplier {
 
     /** Handles a request to skip an entry, and returns the halts that this ends. */
     private List<Halt> skip(long target, long requestIndex) {
-        List<Halt> ended = halts.end(halt -> halt.index() == target && halt.reason() != Halt.Reason.SNAPSHOT);
-        if (!ended.isEmpty()) {
+        List<Halt> ended = halts.end(halt -> halt.index() == target && halt.reason() != Halt.Reason.NO_STATE);
+        boolean wasDeferred = halts.endDeferred(halt -> halt.index() == target);
+        if (wasDeferred || !ended.isEmpty()) {
             log.warn("Skipping entry {}, as requested by entry {}.", target, requestIndex);
             machines.skips().skip(target);
             // Without a snapshot, a restart with a corrected state machine would apply the entry after all.
@@ -326,13 +327,21 @@ final class EntryApplier {
                         + " If other members skipped it, this member's state has diverged: replace it with a new member. If all"
                         + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
         for (HostedMachine<?, ?> machine : machines.all()) {
-            if ((owner < 0 || machine.id() == owner) && halts.of(machine.id()) == null) {
-                halt(machine.id(), requestIndex, Halt.Reason.ENTRY, message, null);
+            if (owner < 0 || machine.id() == owner) {
+                Halt halt =
+                        new Halt(machine.id(), machine.type().name(), requestIndex, Halt.Reason.ENTRY, message, null);
+                halts.defer(halt);
+                if (halts.of(machine.id()) == null) {
+                    halts.add(halt);
+                }
             }
         }
     }
 
     private void resume(List<Halt> ended) {
-        ended.forEach(halt -> machines.replay(halt.machine(), halt.index()));
+        for (Halt halt : ended) {
+            halts.addDeferred(halt.machine());
+            machines.resume(halt.machine(), halt.index());
+        }
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param machine the state machine's id
  * @param name its name; empty if this member does not know it
- * @param index the first entry that it has not applied, or the index of the snapshot that it could not restore
+ * @param index the first entry that it has not applied, or the index at which it lacks its state
  * @param cause the exception from the application's code, if there is one
  */
 record Halt(
@@ -27,8 +27,8 @@ record Halt(
         ENTRY,
         /** The entry is raw, and the cluster has not decided yet that its log belongs to state machines. */
         RAW_ENTRY,
-        /** The state machine could not restore the snapshot, or is not registered. It has no state to read. */
-        SNAPSHOT
+        /** The state machine has no state to read: it could not be created, or could not restore the snapshot. */
+        NO_STATE
     }
 
     /** Returns a new exception, so that each caller can add its own stack trace. */
@@ -45,6 +45,6 @@ record Halt(
 
     /** Returns whether the state machine can serve a read that must see this index. */
     boolean allowsReadAt(long readIndex) {
-        return reason != Reason.SNAPSHOT && readIndex < index;
+        return reason != Reason.NO_STATE && readIndex < index;
     }
 }

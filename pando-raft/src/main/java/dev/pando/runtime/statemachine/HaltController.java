@@ -3,6 +3,7 @@ package dev.pando.runtime.statemachine;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.NodeMonitor;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -21,6 +22,9 @@ public final class HaltController {
 
     /** At most one halt per state machine, sorted by index. Replaced on each change. */
     private volatile List<Halt> halts = List.of();
+
+    /** Halts that a state machine has yet to reach, because it is halted at an earlier entry. */
+    private final List<Halt> deferred = new ArrayList<>();
 
     HaltController(NodeContext node, NodeMonitor monitor) {
         this.node = node;
@@ -63,6 +67,21 @@ public final class HaltController {
         });
     }
 
+    /** Records a halt that takes effect once the state machine's earlier halts have ended. */
+    void defer(Halt halt) {
+        deferred.add(halt);
+    }
+
+    /** Halts a resumed state machine at its first deferred halt, if it has one. */
+    void addDeferred(int machine) {
+        deferred.stream().filter(halt -> halt.machine() == machine).findFirst().ifPresent(this::add);
+    }
+
+    /** Forgets the deferred halts that match, and returns whether there were any. */
+    boolean endDeferred(Predicate<Halt> which) {
+        return deferred.removeIf(which);
+    }
+
     /** Ends the halts that match, and returns them. */
     List<Halt> end(Predicate<Halt> which) {
         List<Halt> ended = halts.stream().filter(which).toList();
@@ -77,11 +96,11 @@ public final class HaltController {
         List<Halt> current = halts;
         List<Halt> there =
                 current.stream().filter(halt -> halt.index() == index).toList();
-        if (there.stream().anyMatch(halt -> halt.reason() != Halt.Reason.SNAPSHOT)) {
+        if (there.stream().anyMatch(halt -> halt.reason() != Halt.Reason.NO_STATE)) {
             return null;
         }
         if (!there.isEmpty()) {
-            return "a snapshot covers it. " + there.get(0).message();
+            return "the halt is not caused by that entry. " + there.get(0).message();
         }
         return current.isEmpty()
                 ? "this member's state machines are not halted."

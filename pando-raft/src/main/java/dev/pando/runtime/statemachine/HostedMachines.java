@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +107,7 @@ final class HostedMachines {
         state = null; // reads wait until loading completes
         isLoaded = false;
         halts.end(halt -> true);
+        halts.endDeferred(halt -> true);
         discarded.clear();
         replayFrom.clear();
         byId.clear();
@@ -125,8 +127,10 @@ final class HostedMachines {
     }
 
     private void rebuildDiscarded(SnapshotStore.@Nullable Reader reader, SnapshotPoint point) throws IOException {
-        create(discarded::contains);
-        halts.end(halt -> discarded.contains(halt.machine()) && halt.index() <= point.index());
+        Predicate<Halt> isCovered = halt -> discarded.contains(halt.machine()) && halt.index() <= point.index();
+        halts.end(isCovered);
+        halts.endDeferred(isCovered);
+        List.copyOf(discarded).forEach(this::recreate);
         if (reader != null) {
             SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
             in.sessions();
@@ -135,6 +139,25 @@ final class HostedMachines {
         }
         discarded.forEach(id -> replay(id, point.index() + 1));
         discarded.clear();
+    }
+
+    /** Creates a discarded state machine again. If its factory fails, it stays halted and the others continue. */
+    private void recreate(int id) {
+        try {
+            create(other -> other == id);
+        } catch (Exception | Error e) {
+            HostedMachine.rethrowFatal(e);
+            discarded.remove(id);
+            if (halts.of(id) == null) {
+                haltWithoutState(id, "could not be created again after its failure: " + e, e);
+            }
+        }
+    }
+
+    private void haltWithoutState(int id, String problem, @Nullable Throwable cause) {
+        String message = "State machine " + nameOf(id) + " is halted on this member, because it " + problem;
+        long index = Objects.requireNonNull(state).index();
+        halts.add(new Halt(id, nameOf(id), index, Halt.Reason.NO_STATE, message, cause));
     }
 
     private static ResultCache readResults(SnapshotCodec.Input in, SnapshotPoint point) throws IOException {
@@ -197,7 +220,7 @@ final class HostedMachines {
         HostedMachine<?, ?> machine = byId.get(id);
         if (machine == null || !machine.type().name().equals(name)) {
             String message = "The snapshot up to index " + index + " contains " + describeMissing(id, name);
-            halts.add(new Halt(id, name, index, Halt.Reason.SNAPSHOT, message, null));
+            halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, null));
             return;
         }
         try {
@@ -208,7 +231,7 @@ final class HostedMachines {
             content.transferTo(OutputStream.nullOutputStream()); // reports corruption that the exception may hide
             String message = "State machine " + name + " failed to restore the snapshot up to index " + index
                     + ", and is halted on this member: " + e;
-            halts.add(new Halt(id, name, index, Halt.Reason.SNAPSHOT, message, e));
+            halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, e));
         }
     }
 
@@ -235,8 +258,17 @@ final class HostedMachines {
     /** Adopts an applied configuration: drops the instances that it excludes, and creates those that it readmits. */
     void configure(Configuration next) {
         configuration = next;
-        byId.removeIf(machine -> isExcluded(machine.type()));
+        for (HostedMachine<?, ?> machine : sorted) {
+            if (isExcluded(machine.type())) {
+                byId.remove(machine.id());
+                if (used.contains(machine.id()) && !isRetired(machine.id())) { // a snapshot must not omit it
+                    haltWithoutState(
+                            machine.id(), "is registered with another name or kind than in the cluster.", null);
+                }
+            }
+        }
         halts.end(halt -> isRetired(halt.machine()));
+        halts.endDeferred(halt -> isRetired(halt.machine()));
         create(id -> byId.get(id) == null && !used.contains(id));
     }
 
@@ -250,6 +282,17 @@ final class HostedMachines {
 
     boolean isDiscarded(int id) {
         return discarded.contains(id);
+    }
+
+    /** Makes a state machine whose halt has ended catch up from its halting entry. */
+    void resume(int id, long fromIndex) {
+        boolean isRegistered = resources.config().options().machines().stream()
+                .anyMatch(spec -> spec.type().id() == id && !isExcluded(spec.type()));
+        if (isRegistered && byId.get(id) == null) {
+            discard(id); // its factory failed when it was rebuilt
+        } else {
+            replay(id, fromIndex);
+        }
     }
 
     /** Makes a state machine catch up from an index, or records how far it has come. Ends at its halt, if it has one. */

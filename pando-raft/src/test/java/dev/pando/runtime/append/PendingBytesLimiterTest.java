@@ -33,7 +33,14 @@ final class PendingBytesLimiterTest {
 
     /** There is no leader: nothing that is sent gets a response. */
     private final MemberSession session = new MemberSession(
-            new ManualLoop(), Runnable::run, () -> SESSION, 100, append -> null, id -> {}, append -> {}, commands -> {
+            new ManualLoop(),
+            Runnable::run,
+            () -> SESSION,
+            100,
+            (machine, payload) -> null,
+            id -> {},
+            append -> {},
+            commands -> {
                 throw new UnsupportedOperationException();
             });
 

@@ -18,9 +18,12 @@ import dev.pando.MachineType;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.Recovery;
 import dev.pando.core.membership.CatalogEntry;
+import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -252,6 +255,43 @@ final class CatalogTest {
         assertThat(states(all.get(2))).containsExactly("a running", "b halted");
         assertThat(cluster.await(submit(all.get(2), A, "1"))).isEqualTo("1");
         assertThat(cluster.await(submit(all.get(0), B, "x"))).isEqualTo("x");
+        assertThat(cluster.leader()).as("a leader that can decode the command").isNotEqualTo(all.get(2));
+    }
+
+    @Test
+    void aRecoveredClusterKeepsItsCatalog() {
+        List<Machine> all = cluster.grow(2, 2, BOTH);
+        cluster.await(member(all.get(0)).retireAsync("b"));
+        cluster.runFor(1_000);
+        all.forEach(Machine::kill);
+        Machine survivor = all.get(0);
+
+        try (Recovery recovery =
+                LocalRecovery.open(survivor.disk(), new SeededRandom(1), Path.of("/" + survivor.host()), 2)) {
+            recovery.run();
+        }
+        cluster.up(survivor, MemberBootstrap.Intent.RESUME);
+
+        assertThat(catalog()).containsExactly("a", "b retired");
+    }
+
+    @Test
+    void aMemberWhoseKindTurnsOutToBeWrongHaltsThatStateMachine() {
+        List<Machine> all = cluster.grow(3, 1, BOTH);
+        Machine last = all.get(2);
+        submitMany(all.get(0), A, 1);
+        upgrade(all.subList(0, 2), BOTH);
+        last.kill();
+        cluster.runFor(3_000);
+        cluster.whenConfigurationIsAppended(cluster.leader(), last::kill); // its own log stays at level 1
+        last.setHighestLevel(2);
+        cluster.up(last, MemberBootstrap.Intent.RESUME);
+        assertThat(catalog()).containsExactly("a", "b");
+
+        cluster.restart(last, registering(List.of(type("a", "other"), B)));
+        cluster.runFor(2_000);
+
+        assertThat(states(last)).containsExactly("a halted", "b running");
     }
 
     @Test
@@ -333,6 +373,20 @@ final class CatalogTest {
                 .containsExactly("raw", "again", "more");
         assertThat(member(all.get(0)).status().lastFailure()).isEmpty();
         assertThat(refusedResume(all.get(0), ONLY_A)).hasMessageContaining("The cluster's log is raw");
+    }
+
+    @Test
+    void aRawLogAfterASnapshotOfStateMachinesIsBroughtBackToo() {
+        List<Machine> all = cluster.grow(1, 1, ONLY_A);
+        submitMany(all.get(0), A, 25);
+        cluster.appendUnchecked(0, new byte[] {1});
+        assertThat(refusedResume(all.get(0), RAW)).hasMessageContaining("--accept-mixed-log");
+
+        upgrade(all, RaftOptions::acceptMixedLog);
+        upgrade(all, RAW);
+
+        assertThat(cluster.await(SimulatedCluster.append(all.get(0), "again")).index())
+                .isGreaterThan(25);
     }
 
     @Test

@@ -190,6 +190,41 @@ final class HaltTest {
     }
 
     @Test
+    void aMemberThatAppliedASkippedCommandNoticesItAlsoWhileHaltedLater() {
+        cluster.restart(third, options -> registering(List.of(B)).apply(options).machine(A, HaltTest::tolerant));
+        long firstIndex = poison();
+        cluster.failureOf(submit(first, A, "@")); // not a number, so it halts every version
+        cluster.await(member(first).skipAsync(firstIndex));
+        cluster.runFor(500);
+        assertThat(status(third).haltedIndex()).isEqualTo(status(first).haltedIndex());
+
+        cluster.await(member(first).skipAsync(status(first).haltedIndex()));
+        cluster.runFor(500);
+
+        assertThat(states(second)).containsExactly("a running", "b running");
+        assertThat(status(third).trouble()).startsWith("Entry " + firstIndex + " was to be skipped");
+    }
+
+    @Test
+    void aFactoryThatFailsInARebuildLeavesOnlyItsStateMachineHalted() {
+        List<String> created = new ArrayList<>();
+        cluster.restart(third, options -> registering(List.of(B)).apply(options).machine(A, () -> {
+            if (!created.isEmpty()) {
+                throw new IllegalStateException("The file is locked.");
+            }
+            created.add("a");
+            return new JournalMachine(new ArrayList<>());
+        }));
+        cluster.await(submit(first, A, "1"));
+
+        cluster.await(member(second).skipAsync(poison()));
+
+        assertThat(cluster.await(submit(third, B, "x"))).isEqualTo("x");
+        assertThat(states(third)).containsExactly("a halted", "b running");
+        assertThat(status(third).trouble()).endsWith("The file is locked.");
+    }
+
+    @Test
     void aStateMachineThatCannotRestoreItsSnapshotHaltsAlone() {
         cluster.await(submit(first, A, "1"));
         cluster.await(submit(first, B, "x"));
@@ -205,7 +240,7 @@ final class HaltTest {
                 .hasMessageContaining("failed to restore the snapshot");
         assertThatThrownBy(() -> member(third).skipAsync(status(third).haltedIndex()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a snapshot covers it");
+                .hasMessageContaining("not caused by that entry");
     }
 
     @Test
