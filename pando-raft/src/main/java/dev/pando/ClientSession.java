@@ -65,6 +65,10 @@ public interface ClientSession {
      * {@link #append}, with {@link CommandRejectedException}, or with {@link MachineHaltedException} if the state
      * machine has halted on this member. Reads use no sequence number and are served by the member as usual.
      *
+     * <p>At protocol level 2, a command that the leader rejects with {@link NotDoneException} uses its sequence number,
+     * and a retry of that number fails in the same way. At level 1 the number stays unused, so continue with a new
+     * handle that starts at it. {@link EntryTooLargeException} never uses a number.
+     *
      * @throws IllegalArgumentException if the state machine was not registered
      */
     <C, R> Machine<C, R> machine(MachineType<C, R> type, long firstNumber);

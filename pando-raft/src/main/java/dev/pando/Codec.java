@@ -8,6 +8,10 @@ import java.nio.charset.CharacterCodingException;
 /**
  * Converts values to and from bytes. Encoded values are stored in the log and in snapshots, so every later version of
  * the application must be able to decode them. Implementations must be thread-safe.
+ *
+ * <p>The leader decodes each command on its consensus thread before it appends it, so decoding must be fast and must not
+ * block. A member that cannot decode a committed command halts that state machine, so write a new format only once all
+ * members can read it.
  */
 public interface Codec<T> {
 

@@ -23,10 +23,11 @@ public interface Machine<C, R> {
      *     {@link RaftOptions#appendTimeout}, the member is closed, or the thread is interrupted (its interrupt status
      *     stays set). The command may still take effect, at most once. Also thrown if the command took effect but its
      *     result was lost because a snapshot replaced the entry
-     * @throws NotDoneException if the timeout, close or interrupt happens before the command was sent; it will not take
-     *     effect
-     * @throws MachineHaltedException if this member's state machines have halted; the command is in the log and takes
-     *     effect when they resume
+     * @throws NotDoneException if the leader cannot decode the command, the cluster has no usable state machine of this
+     *     name and kind, or the timeout, close or interrupt happens before the command was sent. It will not take
+     *     effect, and other commands are unaffected
+     * @throws MachineHaltedException if the state machine has halted on this member; the command is in the log and takes
+     *     effect when the halt ends
      * @throws ClosedException if the member is already closed; the command was not submitted
      */
     R submit(C command);
@@ -50,7 +51,7 @@ public interface Machine<C, R> {
      * @throws NullPointerException if an argument is null
      * @throws NoLeaderException if, within {@link RaftOptions#appendTimeout}, no leader confirmed the latest commit
      *     index or this member did not apply the log up to it
-     * @throws MachineHaltedException if this member's state machines halted before the index that the read must see
+     * @throws MachineHaltedException if the state machine halted on this member before the index that the read must see
      * @throws InterruptedOperationException if the thread is interrupted
      * @throws ClosedException if the member is closed
      */

@@ -68,7 +68,7 @@ public interface Member extends AutoCloseable {
      * @param index the index of the command, from {@link Status#machines}
      * @throws IllegalArgumentException if this member is not halted at that index; nothing has changed
      * @throws OutcomeUnknownException if no response arrives in time, the member is closed, or the thread is
-     *     interrupted. The command may have been skipped; retry if the state machines are still halted
+     *     interrupted. The command may have been skipped; retry if the state machine is still halted
      * @throws NotDoneException if the leader is not halted at that index, there is no leader, or the member was closed
      *     before the request was sent; the command was not skipped
      */

@@ -91,7 +91,7 @@ public final class RaftOptions {
      * @throws InterruptedOperationException if the thread is interrupted, here and in {@link #join}, {@link #resume}
      *     and {@link #restore}. The port and the data directory are free, and the interrupt status stays set
      * @throws StartException if the address or a TLS file is unusable
-     * @throws InvalidDataException if the data directory is unusable
+     * @throws InvalidDataException if the data directory is unusable or does not fit the registered state machines
      */
     public Member start(String listen) {
         return MemberLauncher.start(MemberBootstrap.Intent.START, this, listen, List.of());
@@ -103,10 +103,10 @@ public final class RaftOptions {
      *
      * @param listen the address to listen on, as for {@link #start}
      * @param via addresses of existing members; one reachable address is enough
-     * @throws JoinException if the member does not join within {@link #joinTimeout} or is rejected; the message lists
-     *     the response from each address
+     * @throws JoinException if the member does not join within {@link #joinTimeout} or is rejected, for example
+     *     because its state machines do not fit the cluster's; the message lists the response from each address
      * @throws StartException if the address is unusable
-     * @throws InvalidDataException if the data directory is unusable
+     * @throws InvalidDataException if the data directory is unusable or does not fit the registered state machines
      */
     public Member join(String listen, List<String> via) {
         return MemberLauncher.start(MemberBootstrap.Intent.JOIN, this, listen, List.copyOf(via));
@@ -118,7 +118,8 @@ public final class RaftOptions {
      * address with the cluster automatically. If all members have moved, resume them with {@link #join}, passing one
      * member's new address in {@code via}.
      *
-     * @throws InvalidDataException if the data directory holds no member, is unusable, or is a copy of the data of a
+     * @throws InvalidDataException if the data directory holds no member, is unusable, does not fit the registered
+     *     state machines, or is a copy of the data of a
      *     member that is running elsewhere
      * @throws StartException if the address is unusable
      */
@@ -343,7 +344,8 @@ public final class RaftOptions {
      * level rises automatically and irreversibly once all members support the next one; with this option, the member
      * reports no support above {@code level}. One capped member holds back the whole cluster for as long as it is a
      * member. Set the option when upgrading that member, before the last member is upgraded, and resume the member
-     * without it to lift the cap. {@link Status#protocolLevel} reports the current level.
+     * without it to lift the cap. A new cluster starts at its first member's highest level, so cap that member if older
+     * versions must join. {@link Status#protocolLevel} reports the current level.
      */
     public RaftOptions maxProtocolLevel(int level) {
         require(level >= ProtocolLevel.LOWEST, "The maximum protocol level must be at least 1, but was " + level + ".");
@@ -365,11 +367,12 @@ public final class RaftOptions {
 
     /**
      * Registers a state machine. The registered state machines then own the log: the application can no longer append
-     * to it or compact it directly. All members of a cluster must register the same state machines from the start; one
-     * that is added later starts empty.
+     * to it or compact it directly. A state machine that is added later starts empty, and becomes usable once every
+     * member has registered it. A member must register each state machine that its data uses, and a joining member each
+     * one that the cluster lists, unless it is {@linkplain Member#retire retired}.
      *
      * @param factory creates the state machine in its initial state. Called on one of this member's threads at each
-     *     start, and whenever state is received from another member
+     *     start, after the state machine has failed, and whenever state is received from another member
      * @throws IllegalArgumentException if a state machine with the same name, or a name that maps to the same id, is
      *     already registered
      */

@@ -57,7 +57,9 @@ public interface StateMachine<C, R> {
     /**
      * Handles the deadlines up to {@code context.timeMs()}. It is called once replicated time has reached
      * {@link #nextDeadlineMs}, at the same point of the log on every member: before this state machine's next command,
-     * or without one if the cluster is idle. It is called again for as long as a deadline stays due.
+     * or without one if the cluster is idle. It is called at most once per log entry. If a deadline stays due, the next
+     * command is still applied, and the leader appends further timer entries. Below protocol level 2, only a command
+     * causes a call.
      *
      * <p>This method must be deterministic, like {@link #apply}. Any exception halts this state machine.
      */
