@@ -2,6 +2,8 @@ package dev.pando;
 
 import dev.pando.backup.BackupReader;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.Timeouts;
@@ -371,7 +373,8 @@ public final class RaftOptions {
      * @param factory creates the state machine in its initial state. Called on one of this member's threads at each
      *     start, and whenever state is received from another member
      * @throws IllegalArgumentException if a state machine with the same name, or a name that maps to the same id, is
-     *     already registered
+     *     already registered; or if there are more than 4,096, or their names and kinds take more than 512 KiB, counting
+     *     5 bytes extra for each
      */
     public <C, R> RaftOptions machine(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {
         for (RegisteredMachine<?, ?> other : machines) {
@@ -385,6 +388,12 @@ public final class RaftOptions {
                 "The state machine name '" + type.name() + "' maps to a reserved id. Choose another name.");
         List<RegisteredMachine<?, ?>> all = new ArrayList<>(machines);
         all.add(new RegisteredMachine<>(type, factory));
+        String violation = CatalogLimits.violation(all.stream()
+                .map(each -> new CatalogEntry(each.type().name(), each.type().kind(), false))
+                .toList());
+        if (violation != null) {
+            throw new IllegalArgumentException(violation);
+        }
         return with(b -> b.machines = List.copyOf(all));
     }
 

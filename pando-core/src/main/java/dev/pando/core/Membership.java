@@ -2,6 +2,7 @@ package dev.pando.core;
 
 import dev.pando.core.Outcome.Reason;
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
@@ -144,6 +145,10 @@ final class Membership {
                                 + " has not recently confirmed that it supports protocol level " + event.level() + ".");
             }
         }
+        String violation = CatalogLimits.violation(event.machines());
+        if (violation != null) {
+            return new Obstacle(Reason.IMPOSSIBLE, violation);
+        }
         appending.append(leader, current.atLevel(event.level()).withMachines(event.machines()));
         reportChange(event.requestId(), state.configurationAt());
         return null;
@@ -157,6 +162,10 @@ final class Membership {
                     Reason.IMPOSSIBLE,
                     "The cluster is at protocol level " + current.level() + ", which has no catalog of state machines."
                             + " Upgrade all members, and raise or unset maxProtocolLevel.");
+        }
+        String violation = CatalogLimits.violation(event.machines());
+        if (violation != null) {
+            return new Obstacle(Reason.IMPOSSIBLE, violation);
         }
         Obstacle blocked = leader.transferTarget != null ? transferInProgress() : obstacle(leader);
         if (blocked == null) {
