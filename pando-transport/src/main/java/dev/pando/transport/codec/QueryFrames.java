@@ -53,7 +53,7 @@ final class QueryFrames {
     private static void write(Packet.QueryHalted halted, Output out) throws IOException {
         out.u64(halted.requestId());
         out.u64(halted.index());
-        out.text(halted.detail());
+        out.message(halted.detail());
     }
 
     private static Packet.QueryHalted halted(Input in) throws WireFormatException {

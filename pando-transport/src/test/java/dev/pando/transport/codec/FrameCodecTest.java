@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.CatalogLimits;
+import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.transport.Packet;
 import java.nio.ByteBuffer;
@@ -13,16 +17,26 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What is encoded comes back; what is not exactly a frame gives an error. */
 final class FrameCodecTest {
-    private static final Set<Class<?>> HAVE_ARRAYS =
-            Set.of(Packet.Append.class, Packet.CommandResults.class, Packet.Query.class, Packet.QueryReply.class);
+    private static final Set<Class<?>> HAVE_ARRAYS = Set.of(
+            Packet.Append.class,
+            Packet.CommandResults.class,
+            Packet.Query.class,
+            Packet.QueryReply.class,
+            Packet.ResultChunk.class);
+
+    /** The samples that end in an optional field, and the size of that field. */
+    private static final Map<String, Integer> OPTIONAL_BYTES = Map.of(
+            "Append-target", 18, "Query-target", 11, "Join-machines", 33, "Join-raw", 4, "StatusReply-machines", 78);
 
     static List<String> names() {
         return List.copyOf(Samples.packets().keySet());
@@ -63,10 +77,15 @@ final class FrameCodecTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void aFrameThatIsCutOffAnywhereIsAnError(String name) {
+    void aFrameThatIsCutOffIsAnErrorExceptRightBeforeAnOptionalField(String name) throws WireFormatException {
         byte[] content = content(sample(name));
         for (int length = 0; length < content.length; length++) {
             byte[] cut = Arrays.copyOf(content, length);
+            if (length == content.length - OPTIONAL_BYTES.getOrDefault(name, 0)) {
+                assertThat(content(Objects.requireNonNull(FrameCodec.decode(cut).packet())))
+                        .isEqualTo(cut);
+                continue;
+            }
             assertThatThrownBy(() -> FrameCodec.decode(cut))
                     .as("cut to %d of %d bytes", length, content.length)
                     .isInstanceOf(WireFormatException.class);
@@ -82,8 +101,66 @@ final class FrameCodecTest {
     }
 
     @Test
+    void anEmptyListOfMachineStatusesMustBeLeftOut() {
+        byte[] content = content(Samples.status(List.of()));
+        assertThatThrownBy(() -> FrameCodec.decode(Arrays.copyOf(content, content.length + Integer.BYTES)))
+                .isInstanceOf(WireFormatException.class)
+                .hasMessage("A status has an empty list of state machines, which must be left out.");
+    }
+
+    @Test
+    void aResultChunkMustLieWithinAResultOfLimitedSize() {
+        for (Packet chunk : List.of(
+                new Packet.ResultChunk(1, 1, 5, 4, new byte[2]),
+                new Packet.ResultChunk(1, 1, 5, 6, new byte[0]),
+                new Packet.ResultChunk(1, 1, Integer.MAX_VALUE, 0, new byte[2]))) {
+            assertThatThrownBy(() -> FrameCodec.decode(content(chunk)))
+                    .isInstanceOf(WireFormatException.class)
+                    .hasMessageContaining("it must lie within a result of at most");
+        }
+    }
+
+    /** The reason for a halt may list all registered state machines, or quote an exception. */
+    @Test
+    void aLongReasonForAHaltIsTruncated() throws WireFormatException {
+        assertThat(FrameCodec.decode(content(new Packet.QueryHalted(1, 2, "x".repeat(100_000))))
+                        .packet())
+                .isEqualTo(new Packet.QueryHalted(1, 2, "x".repeat(1_000)));
+    }
+
+    @Test
+    void theLargestCatalogFitsEveryFrameWhateverTheEntryLimit() throws WireFormatException {
+        List<CatalogEntry> catalog = IntStream.range(0, CatalogLimits.MAX_MACHINES)
+                .mapToObj(i -> new CatalogEntry("%0100d".formatted(i), "k".repeat(23), false))
+                .toList();
+        Server server = new Server(new MemberId(1, 1), "a:1");
+        Configuration largest = Configuration.of(server).atLevel(2).withMachines(catalog);
+        assertThat(largest.encode()).hasSizeGreaterThan(CatalogLimits.MAX_BYTES);
+        List<LogEntry> entry =
+                List.of(LogEntry.encode(Samples.GROUP, 1, 1, 1, Proposal.configuration(largest.encode())));
+        List<Packet.MachineRef> refs = catalog.stream()
+                .map(each -> new Packet.MachineRef(each.name(), each.kind()))
+                .toList();
+        for (Packet packet : List.of(
+                new Packet.Raft(new Message.AppendRequest(server.id(), server.id(), 1, 0, 0, entry, 0, 0)),
+                new Packet.TailEntries(1, entry),
+                new Packet.Stored(1, 0, entry, 1, 1),
+                new Packet.Reconfigured(1, 1, largest),
+                Samples.offer(largest),
+                new Packet.Registered(refs),
+                new Packet.Join(1, server, false, null, 2, false, refs),
+                Samples.status(refs.stream()
+                        .map(ref -> new Packet.MachineStatus(ref, "halted", 1, "x".repeat(1_000)))
+                        .toList()))) {
+            byte[] content = content(packet);
+            assertThat(content.length).isLessThan(FrameBound.open(1));
+            assertThat(FrameCodec.decode(content).packet()).isEqualTo(packet);
+        }
+    }
+
+    @Test
     void aTypeThatIsNotKnownIsAnError() {
-        for (int type : List.of(0, 1, 2, 3, 5, 15, 31, 95, 255)) {
+        for (int type : List.of(0, 1, 2, 3, 5, 15, 31, 95, 132, 162, 180, 255)) {
             byte[] content = new byte[100];
             content[8] = (byte) type;
             assertThatThrownBy(() -> FrameCodec.decode(content))
@@ -179,7 +256,8 @@ final class FrameCodecTest {
         assertThatThrownBy(() -> FrameCodec.length(oneMore)).isInstanceOf(IllegalArgumentException.class);
 
         byte[] longer = Arrays.copyOf(content, content.length + Integer.BYTES);
-        int count = FrameCodec.HEADER_BYTES + 2 * Long.BYTES + 1;
+        int count = FrameCodec.HEADER_BYTES + 3 * Long.BYTES + 1 + Short.BYTES;
+        assertThat(ByteBuffer.wrap(longer).getInt(count)).isEqualTo(Packet.Append.MAX_PAYLOADS);
         ByteBuffer.wrap(longer).putInt(count, Packet.Append.MAX_PAYLOADS + 1);
         assertThatThrownBy(() -> FrameCodec.decode(longer)).isInstanceOf(WireFormatException.class);
     }

@@ -2,6 +2,7 @@ package dev.pando.transport.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.message.Message;
 import dev.pando.transport.Packet;
 import java.io.ByteArrayOutputStream;
@@ -25,8 +26,8 @@ final class GoldenFramesTest {
     private static final HexFormat HEX = HexFormat.of();
 
     /** Lines of {@code name hex}; blank ones and those with a # are left out. */
-    private static Map<String, String> golden() throws IOException {
-        try (InputStream in = GoldenFramesTest.class.getResourceAsStream("frames-level-1.txt")) {
+    private static Map<String, String> golden(int level) throws IOException {
+        try (InputStream in = GoldenFramesTest.class.getResourceAsStream("frames-level-" + level + ".txt")) {
             String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
             return text.lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
@@ -60,7 +61,13 @@ final class GoldenFramesTest {
         String lines = encoded.entrySet().stream()
                 .map(e -> e.getKey() + " " + e.getValue() + "\n")
                 .collect(Collectors.joining());
-        assertThat(encoded).as("what is encoded now:%n%s", lines).isEqualTo(golden());
+        Map<String, String> golden = new LinkedHashMap<>();
+        for (int level = ProtocolLevel.LOWEST; level <= ProtocolLevel.HIGHEST; level++) {
+            golden(level).forEach((name, hex) -> assertThat(golden.put(name, hex))
+                    .as("an earlier %s", name)
+                    .isNull());
+        }
+        assertThat(encoded).as("what is encoded now:%n%s", lines).isEqualTo(golden);
     }
 
     @Test

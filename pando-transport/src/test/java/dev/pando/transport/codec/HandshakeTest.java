@@ -59,7 +59,7 @@ final class HandshakeTest {
     }
 
     @Test
-    void greetingsThatAreCutOffAnywhereAreAnError() {
+    void greetingsThatAreCutOffBeforeTheirOptionalFieldsAreAnError() throws WireFormatException {
         for (Hello hello : Samples.hellos().values()) {
             byte[] content = content(Handshake.encode(hello));
             for (int i = 0; i < content.length; i++) {
@@ -71,7 +71,21 @@ final class HandshakeTest {
             byte[] content = content(Handshake.encode(verdict));
             for (int i = 0; i < content.length; i++) {
                 byte[] cut = Arrays.copyOf(content, i);
-                assertThatThrownBy(() -> Handshake.decodeVerdict(OFFER, cut)).isInstanceOf(WireFormatException.class);
+                if (verdict instanceof Verdict.Welcome w
+                        && w.electionTimeoutMs() != 0
+                        && i >= content.length - Integer.BYTES) {
+                    assertThat(Handshake.decodeVerdict(OFFER, cut))
+                            .isEqualTo(new Verdict.Welcome(
+                                    w.level(),
+                                    w.cluster(),
+                                    w.member(),
+                                    w.maxEntryBytes(),
+                                    w.incarnation(),
+                                    w.priority()));
+                } else {
+                    assertThatThrownBy(() -> Handshake.decodeVerdict(OFFER, cut))
+                            .isInstanceOf(WireFormatException.class);
+                }
             }
         }
     }
@@ -98,17 +112,18 @@ final class HandshakeTest {
         Transport.Acceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7));
         for (int highest : new int[] {1, 2, 65_535}) {
             Hello hello = new Hello(0, highest, CLUSTER, MEMBER, null, 5, 5, 6);
-            assertThat(Handshake.respond(hello, acceptor)).isEqualTo(new Verdict.Welcome(1, CLUSTER, MEMBER, 5, 6, 7));
+            assertThat(Handshake.respond(hello, acceptor))
+                    .isEqualTo(new Verdict.Welcome(Math.min(highest, 2), CLUSTER, MEMBER, 5, 6, 7));
         }
     }
 
     @Test
     void withoutACommonLevelTheRefusalNamesBothRangesAndTheAcceptorIsNotAsked() {
         RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7));
-        assertThat(Handshake.respond(new Hello(2, 4, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
+        assertThat(Handshake.respond(new Hello(3, 4, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isEqualTo(new Verdict.Refusal(
                         Verdict.Code.LEVEL,
-                        "The member supports protocol level 1, but the connecting side supports levels 2 "
+                        "The member supports protocol levels 1 to 2, but the connecting side supports levels 3 "
                                 + "to 4: upgrade the older one."));
         assertThat(Handshake.respond(new Hello(0, 0, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isInstanceOf(Verdict.Refusal.class);

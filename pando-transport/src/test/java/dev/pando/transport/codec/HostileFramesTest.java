@@ -73,7 +73,7 @@ final class HostileFramesTest {
             byte[] content = new byte[random.nextInt(200)];
             random.nextBytes(content);
             if (content.length > 8 && random.nextInt(8) > 0) { // else hardly any would have a known type
-                content[8] = (byte) (random.nextBoolean() ? 16 + random.nextInt(7) : 32 + random.nextInt(64));
+                content[8] = (byte) (random.nextBoolean() ? 16 + random.nextInt(7) : 32 + random.nextInt(160));
             }
             decodes(content);
         }
@@ -121,7 +121,7 @@ final class HostileFramesTest {
 
     @Test
     void listsThatClaimMoreThanThereIsAllocateNothing() throws Exception {
-        for (int type : new int[] {18, 32, 65, 83}) {
+        for (int type : new int[] {18, 32, 48, 65, 83, 128, 161, 176}) {
             for (int claim : new int[] {1 << 18, 3_000, 1 << 24, Integer.MAX_VALUE, -1}) {
                 for (int at = FrameCodec.HEADER_BYTES; at < 150; at++) {
                     byte[] content = new byte[160];

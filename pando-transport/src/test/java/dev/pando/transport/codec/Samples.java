@@ -5,6 +5,7 @@ import dev.pando.core.StoredLog;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
@@ -49,6 +50,62 @@ final class Samples {
     }
 
     static Map<String, Packet> packets() {
+        Map<String, Packet> samples = levelOnePackets();
+        samples.putAll(levelTwoPackets());
+        return samples;
+    }
+
+    static Map<String, Packet> levelTwoPackets() {
+        Packet.MachineRef map = new Packet.MachineRef("users", "pando/map");
+        Packet.MachineRef own = new Packet.MachineRef("zähler", "");
+        Server joiner = new Server(A, "host:10240");
+        Configuration catalog = Configuration.of(new Server(A, "a:1"))
+                .atLevel(2)
+                .withMachines(
+                        List.of(new CatalogEntry("users", "pando/map", false), new CatalogEntry("zähler", "", true)));
+        Map<String, Packet> samples = new LinkedHashMap<>();
+        samples.put("Append-target", new Packet.Append(SESSION, 8, 9, false, 258, List.of(utf8("one")), map));
+        samples.put("Query-target", new Packet.Query(21, 258, Packet.Query.Freshness.LEASE, utf8("key"), own));
+        samples.put("Join-machines", new Packet.Join(21, joiner, false, null, 2, false, List.of(map, own)));
+        samples.put("Join-raw", new Packet.Join(21, joiner, false, null, 2, false, List.of()));
+        samples.put(
+                "StatusReply-machines",
+                status(List.of(
+                        new Packet.MachineStatus(map, "running", 0, ""),
+                        new Packet.MachineStatus(own, "halted", 9, "it threw"))));
+        samples.put(
+                "CommandResults-failures",
+                new Packet.CommandResults(SESSION, 9, List.of(utf8("\2unknown"), utf8("\3\0\0\0\0\0\0\0\16halted"))));
+        samples.put("Reconfigured-catalog", new Packet.Reconfigured(21, 15, catalog));
+        samples.put("SnapshotOffer-catalog", offer(catalog));
+        samples.put("Registered", new Packet.Registered(List.of(map, own)));
+        samples.put("Registered-none", new Packet.Registered(List.of()));
+        samples.put("Skip", new Packet.Skip(21, 14));
+        samples.put("Retire", new Packet.Retire(21, "users", true));
+        samples.put("Done", new Packet.Done(21));
+        samples.put("CloseSession", new Packet.CloseSession(SESSION, 8, true));
+        samples.put("ResultChunk", new Packet.ResultChunk(SESSION, 9, 70_000, 65_536, utf8("part")));
+        samples.put("QueryChunk", new Packet.QueryChunk(21, 70_000, 32_768, ByteBuffer.wrap(utf8("part"))));
+        samples.put("QueryNull", new Packet.QueryNull(21));
+        samples.put("QueryThrew", new Packet.QueryThrew(21, "dev.pando.CompactedException", "gone", 14));
+        samples.put("QueryThrew-bare", new Packet.QueryThrew(21, "java.lang.IllegalStateException", null, 0));
+        samples.put("QueryHalted", new Packet.QueryHalted(21, 14, "it threw"));
+        return samples;
+    }
+
+    static Packet.StatusReply status(List<Packet.MachineStatus> details) {
+        Packet.MachinesStatus machines = new Packet.MachinesStatus(11, 9, "it threw", details);
+        return new Packet.StatusReply(
+                21, CLUSTER, A, 7, B, 12, 11, 13, true, 10, 2, List.of(), machines, "", Packet.Vitals.NONE);
+    }
+
+    static Packet.SnapshotOffer offer(Configuration configuration) {
+        SnapshotPoint point =
+                new SnapshotPoint(15, 6, 0x0203, new StoredLog.ConfigurationAt(14, configuration), List.of(B));
+        return new Packet.SnapshotOffer(21, point, 0x0405060708090a0bL, 70_000);
+    }
+
+    private static Map<String, Packet> levelOnePackets() {
         Map<String, Packet> samples = new LinkedHashMap<>();
         samples.put("VoteRequest", new Packet.Raft(new Message.VoteRequest(A, B, 7, 13, 6, true, false)));
         samples.put("VoteRequest-transfer", new Packet.Raft(new Message.VoteRequest(A, B, 7, 13, 6, false, true)));
@@ -173,18 +230,7 @@ final class Samples {
                         Packet.Vitals.NONE));
         samples.put("Tail", new Packet.Tail(21, 11, true, 1 << 20));
         samples.put("SnapshotQuery", new Packet.SnapshotQuery(21, 14));
-        samples.put(
-                "SnapshotOffer",
-                new Packet.SnapshotOffer(
-                        21,
-                        new SnapshotPoint(
-                                15,
-                                6,
-                                0x0203,
-                                new StoredLog.ConfigurationAt(14, Configuration.of(new Server(A, "a:1"))),
-                                List.of(B)),
-                        0x0405060708090a0bL,
-                        70_000));
+        samples.put("SnapshotOffer", offer(Configuration.of(new Server(A, "a:1"))));
         samples.put("SnapshotRead", new Packet.SnapshotRead(21, 0x0405060708090a0bL, 65_536, 4_464));
         samples.put(
                 "SnapshotPiece",
@@ -205,13 +251,15 @@ final class Samples {
     static Map<String, Hello> hellos() {
         Map<String, Hello> samples = new LinkedHashMap<>();
         samples.put("Hello", new Hello(1, 3, CLUSTER, A, B, 1 << 20, 1_000, 77));
-        samples.put("Hello-client", Hello.client(ClusterId.UNKNOWN));
+        samples.put("Hello-client", new Hello(1, 1, ClusterId.UNKNOWN, null, null, 0, 0, 0));
+        samples.put("Hello-client-2", Hello.client(ClusterId.UNKNOWN));
         return samples;
     }
 
     static Map<String, Verdict> verdicts() {
         Map<String, Verdict> samples = new LinkedHashMap<>();
         samples.put("Welcome", new Verdict.Welcome(1, CLUSTER, B, 1 << 20, 78, 9));
+        samples.put("Welcome-timeout", new Verdict.Welcome(2, CLUSTER, B, 1 << 20, 78, 9, 1_000));
         for (Verdict.Code code : Verdict.Code.values()) {
             samples.put("Refusal-" + code, new Verdict.Refusal(code, "Cluster 1, not 2."));
         }

@@ -303,10 +303,11 @@ final class BadInputTest {
     void levelsThatDoNotMeetAreRefused() throws IOException, InterruptedException {
         try (LoopbackServer server = new LoopbackServer(patient());
                 RawPeer stranger = RawPeer.connect(server.port())) {
-            stranger.say(Handshake.encode(new Hello(2, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
+            stranger.say(Handshake.encode(new Hello(3, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
             assertThat(new String(stranger.hearUntilClosed(), StandardCharsets.UTF_8))
-                    .endsWith("The member supports protocol level 1, but the connecting side supports levels 2 to "
-                            + "9: upgrade the older one.");
+                    .endsWith(
+                            "The member supports protocol levels 1 to 2, but the connecting side supports levels 3 to "
+                                    + "9: upgrade the older one.");
             server.goodClientIsUnharmed();
         }
     }

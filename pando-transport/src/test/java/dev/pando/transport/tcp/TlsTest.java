@@ -35,8 +35,8 @@ final class TlsTest {
     private static final MemberId SELF = LoopbackServer.WELCOME.member();
     private static final MemberId OTHER = new MemberId(3, 4);
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
-    private static final Hello MEMBER = new Hello(1, 1, ClusterId.UNKNOWN, OTHER, null, 1 << 20, 1_000, 8);
-    private static final Hello JOINER = new Hello(1, 1, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8);
+    private static final Hello MEMBER = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, OTHER, null, 1 << 20, 1_000, 8);
+    private static final Hello JOINER = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8);
 
     @TempDir
     private Path directory;

@@ -32,10 +32,11 @@ public abstract class TransportContract {
     /** The member that accepts. */
     protected static final MemberId MEMBER = new MemberId(1, 2);
 
-    protected static final Verdict.Welcome WELCOME = new Verdict.Welcome(Hello.LEVEL, CLUSTER, MEMBER, 1 << 20, 9, 10);
+    protected static final Verdict.Welcome WELCOME =
+            new Verdict.Welcome(Hello.LEVEL, CLUSTER, MEMBER, 1 << 20, 9, 10, 300);
 
     private static final MemberId OTHER = new MemberId(3, 4);
-    private static final Hello HELLO = new Hello(1, 1, CLUSTER, OTHER, MEMBER, 1 << 20, 1_000, 8);
+    private static final Hello HELLO = new Hello(1, Hello.LEVEL, CLUSTER, OTHER, MEMBER, 1 << 20, 1_000, 8);
 
     /** A transport on a machine of that name; closed by the subclass after the test. */
     protected abstract Transport transport(String name);
@@ -250,13 +251,14 @@ public abstract class TransportContract {
         CloseReason reason = nextIsClosed(hears);
         assertThat(reason.kind()).isEqualTo(CloseReason.Kind.REFUSED);
         assertThat(reason.refusal()).isEqualTo(Verdict.Code.LEVEL);
-        assertThat(reason.detail()).contains("level 1").contains("levels 7 to 9");
+        assertThat(reason.detail()).contains("levels 1 to " + Hello.LEVEL).contains("levels 7 to 9");
         assertThat(acceptor.hellos()).isEmpty();
     }
 
     @Test
     void theHighestCommonLevelIsSpoken() throws IOException {
-        RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(99, CLUSTER, MEMBER, 1 << 20, 9, 10));
+        RecordingAcceptor acceptor =
+                new RecordingAcceptor(new Verdict.Welcome(99, CLUSTER, MEMBER, 1 << 20, 9, 10, 300));
         Transport.Listening listening = transport("server").listen(host("server") + ":0", acceptor);
         RecordingHandler hears = new RecordingHandler();
         Connection client =
