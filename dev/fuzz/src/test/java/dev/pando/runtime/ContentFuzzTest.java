@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.pando.Codec;
+import dev.pando.MachineHaltedException;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.fuzz.Allocation;
 import dev.pando.internal.CommandOutcome;
@@ -79,6 +80,8 @@ final class ContentFuzzTest {
             if (outcome.value() != null) {
                 assertThat(outcome.encode(Codec.bytes())).isEqualTo(bytes);
             }
+        } catch (MachineHaltedException halted) {
+            assertThat(bytes).startsWith(3);
         } catch (IllegalArgumentException expected) {
             // and nothing else
         }

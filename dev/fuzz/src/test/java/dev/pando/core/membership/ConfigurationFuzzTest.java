@@ -19,6 +19,7 @@ final class ConfigurationFuzzTest {
         } catch (IllegalArgumentException expected) {
             return;
         }
+        assertThat(configuration.encode()).isEqualTo(bytes);
         assertThat(Configuration.decode(configuration.encode())).isEqualTo(configuration);
     }
 }
