@@ -1,6 +1,7 @@
 package dev.pando.runtime.catalog;
 
 import dev.pando.core.Event;
+import dev.pando.core.Outcome;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
@@ -30,8 +31,7 @@ public final class CatalogManager {
 
     private long derivingTerm;
 
-    /** The last logged reason why no catalog can be derived. */
-    private String loggedObstacle = "";
+    private String lastWarning = "";
 
     public CatalogManager(NodeContext node, MachineRegistry registry, MemberRegistrations members, LogUsage usage) {
         this.node = node;
@@ -49,7 +49,10 @@ public final class CatalogManager {
         List<CatalogEntry> wanted = wanted(current);
         if (!wanted.equals(current)) {
             node.request(id -> new Event.SetCatalog(id, wanted), outcome -> {
-                // If the core rejects the change, the next tick retries it.
+                // The next tick retries the change. It is impossible only if the catalog is full.
+                if (outcome instanceof Outcome.Refused refused && refused.reason() == Outcome.Reason.IMPOSSIBLE) {
+                    warnOnce("A state machine cannot be added. " + refused.detail());
+                }
             });
         }
     }
@@ -106,14 +109,17 @@ public final class CatalogManager {
                 .filter(own -> usage.isUsed(MachineRegistry.idOf(own.name())) || members.doAllHave(own))
                 .toList();
         String obstacle = obstacleTo(derived, progress);
-        if (obstacle != null && !obstacle.equals(loggedObstacle)) {
-            loggedObstacle = obstacle;
-            node.log()
-                    .warn(
-                            "The cluster stays at protocol level 1, because its state machines are unclear. {}",
-                            obstacle);
+        if (obstacle != null) {
+            warnOnce("The cluster stays at protocol level 1, because its state machines are unclear. " + obstacle);
         }
         return obstacle == null ? derived : null;
+    }
+
+    private void warnOnce(String warning) {
+        if (!warning.equals(lastWarning)) {
+            lastWarning = warning;
+            node.log().warn("{}", warning);
+        }
     }
 
     /** A catalog is permanent, so none is recorded while a member or the log contradicts it. */

@@ -2,6 +2,7 @@ package dev.pando.transport.tcp;
 
 import dev.pando.transport.Transport;
 import dev.pando.transport.testing.TransportContract;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -19,7 +20,11 @@ final class TcpTransportContractTest extends TransportContract {
 
     @Override
     protected Transport transport(String name) {
-        return transports.computeIfAbsent(name, n -> new TcpTransport(TcpOptions.defaults()));
+        return transports.computeIfAbsent(
+                name,
+                n -> new TcpTransport(TcpOptions.builder()
+                        .closeTimeout(Duration.ofSeconds(20))
+                        .build()));
     }
 
     @Override

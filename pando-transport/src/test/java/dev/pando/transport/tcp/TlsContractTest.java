@@ -5,6 +5,7 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.testing.TestAuthority;
 import dev.pando.transport.testing.TransportContract;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -29,8 +30,11 @@ final class TlsContractTest extends TransportContract {
     protected Transport transport(String name) {
         return transports.computeIfAbsent(name, n -> {
             TlsOptions tls = AUTHORITY.member().in(directory, n, AUTHORITY);
-            return new TcpTransport(
-                    TcpOptions.builder().tls(tls).ownHost("127.0.0.1").build());
+            return new TcpTransport(TcpOptions.builder()
+                    .tls(tls)
+                    .ownHost("127.0.0.1")
+                    .closeTimeout(Duration.ofSeconds(20))
+                    .build());
         });
     }
 
