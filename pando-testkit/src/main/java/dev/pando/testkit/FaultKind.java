@@ -82,7 +82,25 @@ public enum FaultKind {
     /** A member stops and restarts at a different address. */
     MOVE,
     /** The next member to install a snapshot crashes during the installation. */
-    CRASH_IN_INSTALL;
+    CRASH_IN_INSTALL,
+    /** A caller sends undecodable commands, or commands for an unknown name or the wrong kind, among sound ones. */
+    BAD_COMMAND,
+    /** A state machine throws on a command and halts, until an operator skips the command or retires the machine. */
+    POISON_COMMAND,
+    /** A member is resumed with state machines that contradict its data, and then with the right ones. */
+    MISMATCHED_RESUME,
+    /** A server tries to join with state machines that contradict the cluster's. */
+    MISMATCHED_JOIN,
+    /** A member restarts without a state machine that was never used, and later with it again. */
+    UNUSED_MACHINE,
+    /** A state machine's snapshots and views throw exceptions and errors for a while. */
+    THROWING_SNAPSHOT,
+    /** A state machine sets a deadline, and all clients stay idle until it has passed. */
+    IDLE_DEADLINE;
+
+    /** The faults that an application or its operator causes. All but the mismatches need state machines. */
+    public static final Set<FaultKind> MISTAKES =
+            Collections.unmodifiableSet(EnumSet.range(BAD_COMMAND, IDLE_DEADLINE));
 
     /** The faults that change the membership, the leader or a member's address. */
     public static final Set<FaultKind> MEMBERSHIP = Collections.unmodifiableSet(

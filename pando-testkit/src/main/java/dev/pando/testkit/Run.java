@@ -4,16 +4,15 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Status;
 import dev.pando.core.CoreOptions;
-import dev.pando.core.Ready;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.LogOptions;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.cluster.MembershipStatus;
 import dev.pando.testkit.fault.Faults;
+import dev.pando.testkit.fault.MistakeFaults;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.history.Observer;
 import dev.pando.testkit.invariant.Invariants;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.plan.PlanGenerator;
@@ -22,7 +21,9 @@ import dev.pando.testkit.situation.Situations;
 import dev.pando.testkit.trace.Trace;
 import dev.pando.testkit.workload.Clients;
 import dev.pando.testkit.workload.Load;
+import dev.pando.testkit.workload.Mistakes;
 import dev.pando.testkit.workload.ProgramLoad;
+import dev.pando.testkit.workload.Registrations;
 import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.World;
 import dev.pando.transport.testing.MemoryOptions;
@@ -68,6 +69,11 @@ final class Run implements Cluster.Host {
     private final ClusterHistory history;
     private final Cluster cluster;
     private final Load load;
+
+    /** Null if the run tests an application, which has no state machines and makes its own mistakes. */
+    private final @Nullable Registrations registrations;
+
+    private final @Nullable Mistakes mistakes;
     private final TraceReporter reporter;
     private final Faults faults;
     private final Fingerprint fingerprint;
@@ -82,7 +88,7 @@ final class Run implements Cluster.Host {
         plan = PlanGenerator.generate(options, seed);
         world = new World(
                 seed,
-                test == null ? Clients.memberOptions(memberOptions(plan), plan.workload()) : memberOptions(plan),
+                memberOptions(plan),
                 plan.bounds(),
                 MemoryOptions.defaults().withDelays(plan.minDelayNanos(), plan.maxDelayNanos()));
         world.setUnfilledFrom(world.newRandom("files of the log").oneOf(List.of(1, 1_000, LogOptions.UNFILLED_FROM)));
@@ -92,8 +98,27 @@ final class Run implements Cluster.Host {
         int preferred =
                 plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // without faults, only elections choose the leader
         cluster = new Cluster(world, preferred, plan.olderPerMille(), history, this, reached, this::violated);
-        load = load(test);
-        faults = new Faults(world, cluster, history, reporter, plan.workload().readsByLease());
+        int operations = options.plan().operations();
+        MistakeFaults mistakeFaults = null;
+        if (test == null) {
+            registrations = new Registrations(world, plan.workload(), reached, this::violated);
+            mistakes = new Mistakes(world, cluster, history, plan, reached, this::violated);
+            mistakeFaults = new MistakeFaults(
+                    world, cluster, history, registrations, mistakes, reporter, reached, this::violated);
+            load = new Clients(
+                    world, cluster, plan.workload(), operations, this::termAt, mistakes, reached, this::violated);
+        } else {
+            registrations = null;
+            mistakes = null;
+            load = new ProgramLoad<>(world, cluster, plan.workload(), operations, test);
+        }
+        faults = new Faults(
+                world,
+                cluster,
+                history,
+                reporter,
+                mistakeFaults,
+                plan.workload().readsByLease());
         fingerprint = new Fingerprint(world);
         Invariants.of(history, world.time()::nowNanos, plan.electionTimeoutMs() / CoreOptions.DEFAULT.electionTicks())
                 .forEach(history::add);
@@ -105,18 +130,8 @@ final class Run implements Cluster.Host {
         }
     }
 
-    private Load load(@Nullable ProgramUnderTest<?> test) {
-        int operations = options.plan().operations();
-        return test == null
-                ? new Clients(
-                        world,
-                        cluster,
-                        plan.workload(),
-                        operations,
-                        index -> history.committed().get((int) index - 1).term(),
-                        reached,
-                        this::violated)
-                : new ProgramLoad<>(world, cluster, plan.workload(), operations, test);
+    private long termAt(long index) {
+        return history.committed().get((int) index - 1).term();
     }
 
     /** High enough that each member scrubs all its data several times per run. */
@@ -209,6 +224,10 @@ final class Run implements Cluster.Host {
                 SETTLE_NANOS,
                 "every member and client to append and read after the faults were healed");
         probes.forEach(Run::hasSucceeded);
+        if (mistakes != null) {
+            mistakes.repeatAfterHealing(faults.counts().keySet(), this::await);
+            await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last mistakes");
+        }
         await(this::isQuiet, SETTLE_NANOS, "the task and network queues to drain");
     }
 
@@ -237,6 +256,7 @@ final class Run implements Cluster.Host {
         cluster.running().forEach(machine -> load.checkIsSame(machine, history.committed()));
         pass(SLICE_NANOS);
         load.verify(history.committed());
+        check();
     }
 
     private void hasStored(MemberHistory member) {
@@ -362,6 +382,11 @@ final class Run implements Cluster.Host {
     // Machine lifecycle callbacks
 
     @Override
+    public RaftOptions options(Machine machine, RaftOptions base) {
+        return registrations == null ? base : registrations.register(machine, base);
+    }
+
+    @Override
     public void started(Machine machine, LocalMember member, Executor executor) {
         reporter.machine(machine);
         reporter.started(machine);
@@ -383,41 +408,5 @@ final class Run implements Cluster.Host {
     @Override
     public void noted(Machine machine, String what) {
         reporter.happened(machine, what);
-    }
-
-    /** Counts leader changes. */
-    private static final class LeaderCount implements Observer {
-        private static final int TERMS_AT_LEAST = 15;
-
-        private long lastTerm;
-        private @Nullable MemberHistory last;
-        private int leaders;
-
-        int changes() {
-            return Math.max(0, leaders - 1);
-        }
-
-        /**
-         * Checks that only faults cause elections. With pre-vote and leader stickiness, there are fewer elections than
-         * faults.
-         */
-        void check(int faults) {
-            int most = TERMS_AT_LEAST + faults * 3 / 2;
-            if (lastTerm > most) {
-                throw new Violation(
-                        "StableLeadership",
-                        "too many elections: after " + faults + " faults the term is " + lastTerm
-                                + ", above the limit of " + most);
-            }
-        }
-
-        @Override
-        public void ready(MemberHistory member, Ready ready) {
-            if (member.leads() && member.core().term() > lastTerm) {
-                lastTerm = member.core().term();
-                leaders += member == last ? 0 : 1;
-                last = member;
-            }
-        }
     }
 }

@@ -6,6 +6,7 @@ import dev.pando.InvalidDataException;
 import dev.pando.MemberEvent;
 import dev.pando.Peer;
 import dev.pando.RaftException;
+import dev.pando.RaftOptions;
 import dev.pando.RemovedException;
 import dev.pando.Roster;
 import dev.pando.StorageFailedException;
@@ -84,6 +85,9 @@ public final class Cluster implements Machine.Owner {
 
     /** Receives member lifecycle events, and runs applications next to the members. */
     public interface Host {
+        /** Completes the options of a process that is about to start. */
+        RaftOptions options(Machine machine, RaftOptions base);
+
         /** Called when a member has started. */
         void started(Machine machine, LocalMember member, Executor executor);
 
@@ -212,7 +216,7 @@ public final class Cluster implements Machine.Owner {
     private Machine newMachine() {
         Machine machine = world.machine(this);
         int priority = preferences.happens(preferredPerMille) ? preferences.nextInt(1, 3) : 0;
-        machine.tune(options -> options.priority(priority));
+        machine.tune(options -> host.options(machine, options.priority(priority)));
         memberships.put(machine, MembershipStatus.MEMBER);
         return machine;
     }
@@ -529,7 +533,7 @@ public final class Cluster implements Machine.Owner {
     }
 
     /** Returns whether a removal of this member was ever requested, and so may have taken effect or still may. */
-    boolean mayBeRemoved(Machine machine) {
+    public boolean mayBeRemoved(Machine machine) {
         return mayBeRemoved.contains(machine);
     }
 

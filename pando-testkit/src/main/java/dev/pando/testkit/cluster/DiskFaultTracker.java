@@ -84,7 +84,8 @@ public final class DiskFaultTracker {
         return everCorrupted.contains(machine);
     }
 
-    boolean hasTrouble(Machine machine) {
+    /** Returns whether the machine's disk is failing, full or corrupt. */
+    public boolean hasTrouble(Machine machine) {
         return failing.contains(machine) || hasCorruption(machine);
     }
 

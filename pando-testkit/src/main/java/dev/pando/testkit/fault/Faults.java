@@ -10,6 +10,7 @@ import dev.pando.testkit.world.World;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Injects the planned faults, counts those that were injected, and heals them all at the end of the run. */
 public final class Faults {
@@ -21,6 +22,7 @@ public final class Faults {
     private final ProcessFaults processes;
     private final DiskFaults disks;
     private final MembershipFaults membership;
+    private final @Nullable MistakeFaults mistakes;
     private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
     private final SeededRandom random;
     private boolean isOver;
@@ -28,10 +30,16 @@ public final class Faults {
     /**
      * Creates the injectors.
      *
+     * @param mistakes null if the run tests an application, which makes its own mistakes
      * @param areClocksReliable whether clocks must stay accurate enough for leases
      */
     public Faults(
-            World world, Cluster cluster, ClusterHistory history, FaultListener listener, boolean areClocksReliable) {
+            World world,
+            Cluster cluster,
+            ClusterHistory history,
+            FaultListener listener,
+            @Nullable MistakeFaults mistakes,
+            boolean areClocksReliable) {
         this.world = world;
         this.cluster = cluster;
         network = new NetworkFaults(world, cluster, listener);
@@ -39,6 +47,10 @@ public final class Faults {
         history.add(processes);
         disks = new DiskFaults(world, cluster, history, listener);
         membership = new MembershipFaults(cluster, history, network, processes, listener);
+        this.mistakes = mistakes;
+        if (mistakes != null) {
+            history.add(mistakes);
+        }
         random = world.newRandom("who comes back");
         restartPeriodically();
     }
@@ -94,6 +106,13 @@ public final class Faults {
                     MISDIRECTED_WRITE -> disks.inject(injection);
             case JOIN, LEAVE, WIPE, TRANSFER, REMOVE, REMOVE_DEAD, RECONFIGURE, REPLACE, MOVE ->
                 membership.inject(injection);
+            case BAD_COMMAND,
+                    POISON_COMMAND,
+                    MISMATCHED_RESUME,
+                    MISMATCHED_JOIN,
+                    UNUSED_MACHINE,
+                    THROWING_SNAPSHOT,
+                    IDLE_DEADLINE -> mistakes != null && mistakes.inject(injection);
         };
     }
 
@@ -111,6 +130,9 @@ public final class Faults {
     public void healAll() {
         isOver = true;
         network.healAll();
+        if (mistakes != null) {
+            mistakes.healAll();
+        }
         world.machines().forEach(Machine::recover);
         for (Machine machine : cluster.memberships().keySet()) {
             machine.disk().recover();

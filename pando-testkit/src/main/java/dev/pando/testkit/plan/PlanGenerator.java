@@ -6,9 +6,11 @@ import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Generates a plan from a seed, including which kinds of fault are enabled and how often each occurs (swarm testing).
@@ -25,6 +27,9 @@ public final class PlanGenerator {
 
     /** How much more frequent such a kind is than the others, when enabled. */
     private static final int OFTEN_WEIGHT = 3;
+
+    /** How many of 1,000 seeds enable a given kind of mistake, if their use of the log allows it. */
+    private static final int MISTAKE_PER_MILLE = 500;
 
     private static final int MIN_KINDS = 4;
 
@@ -60,7 +65,9 @@ public final class PlanGenerator {
                 bounds(SeededRandom.forPurpose(seed, "bounds")),
                 minDelayNanos,
                 maxDelayNanos,
-                faults(options, SeededRandom.forPurpose(seed, "fault plan"), faultNanos),
+                inTimeOrder(
+                        faults(options, SeededRandom.forPurpose(seed, "fault plan"), faultNanos),
+                        mistakes(options, workload, SeededRandom.forPurpose(seed, "mistake plan"), faultNanos)),
                 faultNanos,
                 random.happens(300),
                 workload,
@@ -161,9 +168,42 @@ public final class PlanGenerator {
         return faults;
     }
 
+    /** Plans mistakes in addition to the other faults, so that those do not become rarer. */
+    private static List<PlannedFault> mistakes(
+            SimulationOptions options, Plan.Workload workload, SeededRandom random, long faultNanos) {
+        boolean areAlone = FaultKind.MISTAKES.containsAll(options.faults());
+        List<PlannedFault> mistakes = new ArrayList<>();
+        for (FaultKind kind : FaultKind.MISTAKES) {
+            boolean often = areAlone || options.often().contains(kind);
+            boolean isPossible =
+                    workload.hasMachines() || kind == FaultKind.MISMATCHED_RESUME || kind == FaultKind.MISMATCHED_JOIN;
+            if (options.faults().contains(kind)
+                    && isPossible
+                    && random.happens(often ? OFTEN_PER_MILLE : MISTAKE_PER_MILLE)) {
+                // 0.04 to 0.2 per second
+                long perHundredSeconds = (long) random.nextInt(4, 21) * (often ? OFTEN_WEIGHT : 1);
+                for (long covered = 0; covered < faultNanos; covered += 100 * SECOND / perHundredSeconds) {
+                    mistakes.add(new PlannedFault(
+                            0, random.nextLong(faultNanos), kind, lasts(kind, random), random.nextLong()));
+                }
+            }
+        }
+        return mistakes;
+    }
+
+    private static List<PlannedFault> inTimeOrder(List<PlannedFault> faults, List<PlannedFault> mistakes) {
+        List<PlannedFault> all = new ArrayList<>();
+        Stream.concat(faults.stream(), mistakes.stream())
+                .sorted(Comparator.comparingLong(PlannedFault::atNanos))
+                .forEachOrdered(fault -> all.add(
+                        new PlannedFault(all.size(), fault.atNanos(), fault.kind(), fault.lastsNanos(), fault.seed())));
+        return all;
+    }
+
     private static Map<FaultKind, Integer> weights(SimulationOptions options, SeededRandom random) {
         Map<FaultKind, Integer> weights = new EnumMap<>(FaultKind.class);
         List<FaultKind> all = new ArrayList<>(options.faults());
+        all.removeAll(FaultKind.MISTAKES);
         Collections.sort(all);
         for (FaultKind kind : all) {
             int weight = 1 + random.nextInt(10);
@@ -194,9 +234,15 @@ public final class PlanGenerator {
             case BLACKOUT -> random.skewed(10 * MILLI, SECOND);
             case PAUSE, STALLED_DISK -> random.skewed(20 * MILLI, 4 * SECOND);
             case FLAPPING -> random.skewed(SECOND, 4 * SECOND);
-            case LOSS, REPETITION, REORDERING, SLOW_NETWORK, SLOW_DISK, SLOW_PROCESSOR, CLOCK_DRIFT ->
-                random.skewed(SECOND, 8 * SECOND);
-            case FULL_DISK -> random.skewed(100 * MILLI, 5 * SECOND);
+            case LOSS,
+                    REPETITION,
+                    REORDERING,
+                    SLOW_NETWORK,
+                    SLOW_DISK,
+                    SLOW_PROCESSOR,
+                    CLOCK_DRIFT,
+                    THROWING_SNAPSHOT -> random.skewed(SECOND, 8 * SECOND);
+            case FULL_DISK, POISON_COMMAND, UNUSED_MACHINE, IDLE_DEADLINE -> random.skewed(100 * MILLI, 5 * SECOND);
             default -> random.skewed(10 * MILLI, 5 * SECOND);
         };
     }

@@ -115,14 +115,42 @@ public enum Situation {
     LISTENER_FELL_BEHIND,
     /** A client session expired because it had no log entries for too long (§6.3). */
     CLIENT_SESSION_EXPIRED,
-    /** The state machines halted at a command that they could not apply. */
+    /** A state machine halted at a command that it could not apply. */
     MACHINES_HALTED,
-    /** The state machines resumed after an operator skipped a command. */
+    /** A state machine resumed after an operator skipped a command. */
     COMMAND_SKIPPED,
     /** A leader served a read index based only on its lease (§6.4.1). */
-    READ_BY_LEASE;
+    READ_BY_LEASE,
+    /** A bad command failed as not done. */
+    BAD_COMMAND_REJECTED,
+    /** All members and clients used one state machine while another was halted. */
+    SERVED_BESIDE_HALT,
+    /** An operator retired a halted state machine. */
+    MACHINE_RETIRED,
+    /** A member refused to resume with state machines that contradict its data. */
+    MISMATCHED_RESUME_REJECTED,
+    /** The cluster rejected a joiner because of its state machines. */
+    MISMATCHED_JOIN_REJECTED,
+    /** An unused state machine left the catalog, because a member came back without it. */
+    UNUSED_MACHINE_WITHDRAWN,
+    /** A state machine's snapshot or view threw. */
+    SNAPSHOT_THREW,
+    /** A timer entry fired a deadline. */
+    DEADLINE_FIRED_WITHOUT_COMMAND,
+    /** A timer entry fired a deadline that was set in an earlier term. */
+    DEADLINE_FIRED_BY_ANOTHER_LEADER;
 
-    private static final Set<Situation> OF_MACHINES = EnumSet.of(MACHINES_HALTED, COMMAND_SKIPPED, READ_BY_LEASE);
+    private static final Set<Situation> OF_MACHINES = EnumSet.of(
+            MACHINES_HALTED,
+            COMMAND_SKIPPED,
+            READ_BY_LEASE,
+            BAD_COMMAND_REJECTED,
+            SERVED_BESIDE_HALT,
+            MACHINE_RETIRED,
+            UNUSED_MACHINE_WITHDRAWN,
+            SNAPSHOT_THREW,
+            DEADLINE_FIRED_WITHOUT_COMMAND,
+            DEADLINE_FIRED_BY_ANOTHER_LEADER);
     private static final Set<Situation> OF_LISTENERS = EnumSet.of(LISTENER_FELL_BEHIND);
 
     /** Returns whether this situation can occur with the given use of the log. */

@@ -3,7 +3,6 @@ package dev.pando.testkit.workload;
 import dev.pando.Appended;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
@@ -51,6 +49,7 @@ public final class Clients implements Load {
     private final History history = new History();
 
     private final Store store;
+    private final Mistakes mistakes;
 
     /** The client number that the history uses for the session of each machine's member. */
     private final Map<Machine, Integer> sessions = new LinkedHashMap<>();
@@ -71,22 +70,19 @@ public final class Clients implements Load {
             Plan.Workload plan,
             int maxOperations,
             LongUnaryOperator termAt,
+            Mistakes mistakes,
             SituationCounter reached,
             Consumer<Violation> onViolation) {
         this.world = world;
         this.cluster = cluster;
         this.plan = plan;
         this.operationsLeft = maxOperations;
+        this.mistakes = mistakes;
         this.reached = reached;
         this.onViolation = onViolation;
         this.store = plan.hasMachines()
-                ? new StateMachineStore(world, plan, reached, termAt, onViolation)
+                ? new StateMachineStore(world, plan, termAt, onViolation)
                 : new RawLogStore(world, plan, reached);
-    }
-
-    /** Returns the member options that this workload needs. */
-    public static RaftOptions memberOptions(RaftOptions options, Plan.Workload plan) {
-        return plan.hasMachines() ? StateMachineStore.options(options, plan) : options;
     }
 
     @Override
@@ -96,6 +92,7 @@ public final class Clients implements Load {
 
     @Override
     public void verify(List<LogEntry> committed) {
+        mistakes.verify();
         raise(LogOrder.check(store.writes(committed), history));
         Verdict verdict = Linearizability.check(history);
         raise(verdict.violation());
@@ -114,7 +111,7 @@ public final class Clients implements Load {
 
     @Override
     public int open() {
-        return open.values().stream().mapToInt(count -> count[0]).sum();
+        return open.values().stream().mapToInt(count -> count[0]).sum() + mistakes.open();
     }
 
     // Applications on the members' machines
@@ -122,6 +119,7 @@ public final class Clients implements Load {
     @Override
     public void memberStarted(Machine machine, LocalMember member, Executor executor) {
         store.started(machine, member, executor);
+        mistakes.memberStarted(machine, member);
         sessions.put(machine, names++);
     }
 
@@ -164,6 +162,7 @@ public final class Clients implements Load {
     @Override
     public void checkIsSame(Machine machine, List<LogEntry> committed) {
         store.checkIsSame(machine, committed);
+        mistakes.checkIsSame(machine);
     }
 
     // Clients
@@ -190,6 +189,7 @@ public final class Clients implements Load {
                         new ThreadlessClient(loop, transport, random.split(), addresses, plan.sessionTtlMs());
                 Remote remote = new Remote(random, machine, client);
                 remotes.add(remote);
+                mistakes.clientStarted(machine, client);
                 remote.begin();
             });
         }
@@ -231,7 +231,7 @@ public final class Clients implements Load {
             if (isStopped) {
                 return;
             }
-            if (mine < plan.depth() && operationsLeft > 0) {
+            if (mine < plan.depth() && operationsLeft > 0 && !mistakes.isIdle()) {
                 operationsLeft--;
                 operate();
             }
@@ -360,6 +360,7 @@ public final class Clients implements Load {
             count[0]--;
             if (failure != null) {
                 checkFailure(failure);
+                mistakes.checkFailure(machine, failure);
                 history.failed(call);
             }
         });
@@ -389,6 +390,9 @@ public final class Clients implements Load {
         Machine leader = cluster.leader();
         append.whenComplete((where, failure) -> {
             count[0]--;
+            if (failure != null) {
+                mistakes.checkFailure(machine, failure);
+            }
             if (failure == null && where == null) {
                 onViolation.accept(new Violation("TypedErrors", "an append succeeded without returning its position"));
             } else if (failure == null) {
@@ -407,8 +411,7 @@ public final class Clients implements Load {
 
     /** Checks that a caller's failure is a typed exception that says whether the call may have taken effect. */
     private RaftException checkFailure(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = HealthyOperations.causeOf(failure);
         if (cause instanceof RaftException known) {
             return known;
         }

@@ -1,18 +1,13 @@
 package dev.pando.testkit.workload;
 
 import dev.pando.Appended;
-import dev.pando.CompactionPolicy;
 import dev.pando.Consistency;
-import dev.pando.MachinesStatus;
-import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.situation.Situation;
-import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
@@ -27,16 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link Store} in which state machines consume the Raft log and the library compacts it. */
 final class StateMachineStore implements Store {
-    /** The approximate size of a command in the log. */
-    private static final int COMMAND_BYTES = 200;
-
-    /** The interval between checks for halted state machines. */
-    private static final long POLL_NANOS = 300_000_000;
-
-    private final World world;
     private final boolean readsByLease;
     private final SeededRandom random;
-    private final SituationCounter reached;
     private final LongUnaryOperator termAt;
     private final Consumer<Violation> onViolation;
 
@@ -51,54 +38,15 @@ final class StateMachineStore implements Store {
      *
      * @param termAt returns the term of a committed entry
      */
-    StateMachineStore(
-            World world,
-            Plan.Workload plan,
-            SituationCounter reached,
-            LongUnaryOperator termAt,
-            Consumer<Violation> onViolation) {
-        this.world = world;
+    StateMachineStore(World world, Plan.Workload plan, LongUnaryOperator termAt, Consumer<Violation> onViolation) {
         this.readsByLease = plan.readsByLease();
         this.random = world.newRandom("consistency");
-        this.reached = reached;
         this.termAt = termAt;
         this.onViolation = onViolation;
     }
 
-    /** Returns the member options with the state machine and the compaction policy. */
-    static RaftOptions options(RaftOptions options, Plan.Workload plan) {
-        int every = plan.compactEvery();
-        return options.machine(KeyValueMachine.TYPE, () -> new KeyValueMachine(plan.machinesGiveViews()))
-                .compaction(
-                        every == 0 ? CompactionPolicy.never() : CompactionPolicy.bySize((long) every * COMMAND_BYTES));
-    }
-
-    /** Acts as an operator that watches the state machines and skips any command that they cannot apply. */
     @Override
-    public void started(Machine machine, LocalMember member, Executor executor) {
-        skipHaltedCommands(machine, member, CompletableFuture.completedFuture(null));
-    }
-
-    /**
-     * Schedules the next check.
-     *
-     * @param before the previous skip request
-     */
-    private void skipHaltedCommands(Machine machine, LocalMember member, CompletableFuture<?> before) {
-        world.time().schedule(POLL_NANOS, () -> {
-            if (machine.member() != member) {
-                return;
-            }
-            long halted =
-                    member.status().machines().map(MachinesStatus::haltedIndex).orElse(0L);
-            CompletableFuture<?> inFlight = before;
-            if (halted != 0 && before.isDone()) {
-                reached.reached(Situation.MACHINES_HALTED);
-                inFlight = member.skipAsync(halted).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
-            }
-            skipHaltedCommands(machine, member, inFlight);
-        });
-    }
+    public void started(Machine machine, LocalMember member, Executor executor) {}
 
     @Override
     public void ended(Machine machine) {}

@@ -1,0 +1,42 @@
+package dev.pando.testkit;
+
+import dev.pando.core.Ready;
+import dev.pando.testkit.history.MemberHistory;
+import dev.pando.testkit.history.Observer;
+import org.jspecify.annotations.Nullable;
+
+/** Counts leader changes. */
+final class LeaderCount implements Observer {
+    private static final int TERMS_AT_LEAST = 15;
+
+    private long lastTerm;
+    private @Nullable MemberHistory last;
+    private int leaders;
+
+    int changes() {
+        return Math.max(0, leaders - 1);
+    }
+
+    /**
+     * Checks that only faults cause elections. With pre-vote and leader stickiness, there are fewer elections than
+     * faults.
+     */
+    void check(int faults) {
+        int most = TERMS_AT_LEAST + faults * 3 / 2;
+        if (lastTerm > most) {
+            throw new Violation(
+                    "StableLeadership",
+                    "too many elections: after " + faults + " faults the term is " + lastTerm + ", above the limit of "
+                            + most);
+        }
+    }
+
+    @Override
+    public void ready(MemberHistory member, Ready ready) {
+        if (member.leads() && member.core().term() > lastTerm) {
+            lastTerm = member.core().term();
+            leaders += member == last ? 0 : 1;
+            last = member;
+        }
+    }
+}

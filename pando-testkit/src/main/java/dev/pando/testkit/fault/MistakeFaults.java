@@ -1,0 +1,221 @@
+package dev.pando.testkit.fault;
+
+import dev.pando.InvalidDataException;
+import dev.pando.RaftException;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.cluster.Cluster;
+import dev.pando.testkit.cluster.MembershipStatus;
+import dev.pando.testkit.history.ClusterHistory;
+import dev.pando.testkit.history.MemberHistory;
+import dev.pando.testkit.history.Observer;
+import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.situation.SituationCounter;
+import dev.pando.testkit.workload.Mistakes;
+import dev.pando.testkit.workload.Registrations;
+import dev.pando.testkit.workload.Registrations.Variant;
+import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.World;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Injects the mistakes of applications and operators, each only where Pando promises to contain it. */
+public final class MistakeFaults implements Observer {
+    private static final String CHECK = "MismatchIsRejected";
+
+    /** The minimum time that a mismatched joiner gets to be admitted. */
+    private static final long JOIN_NANOS = 500_000_000;
+
+    private final World world;
+    private final Cluster cluster;
+    private final ClusterHistory history;
+    private final Registrations registrations;
+    private final Mistakes mistakes;
+    private final FaultListener listener;
+    private final SituationCounter reached;
+    private final Consumer<Violation> onViolation;
+
+    /** The host of all mismatched joiners, which is not one of the cluster's. Null until the first. */
+    private @Nullable Machine joiner;
+
+    private boolean isOver;
+
+    public MistakeFaults(
+            World world,
+            Cluster cluster,
+            ClusterHistory history,
+            Registrations registrations,
+            Mistakes mistakes,
+            FaultListener listener,
+            SituationCounter reached,
+            Consumer<Violation> onViolation) {
+        this.world = world;
+        this.cluster = cluster;
+        this.history = history;
+        this.registrations = registrations;
+        this.mistakes = mistakes;
+        this.listener = listener;
+        this.reached = reached;
+        this.onViolation = onViolation;
+    }
+
+    boolean inject(Injection injection) {
+        long nanos = injection.lastsNanos();
+        return switch (injection.kind()) {
+            case BAD_COMMAND -> report(mistakes.sendBadCommands(injection.random()), "sends bad commands");
+            case POISON_COMMAND -> report(mistakes.sendPoison(injection.random(), nanos), "sends a poison command");
+            case IDLE_DEADLINE ->
+                report(mistakes.idleWithDeadline(injection.random(), nanos), "sets a deadline, and all clients idle");
+            case THROWING_SNAPSHOT -> throwInSnapshots(injection);
+            case MISMATCHED_RESUME -> resumeMismatched(injection);
+            case MISMATCHED_JOIN -> joinMismatched(injection);
+            case UNUSED_MACHINE -> restartWithoutSpare(injection);
+            default -> throw new IllegalArgumentException(injection.kind() + " is not a mistake.");
+        };
+    }
+
+    void healAll() {
+        isOver = true;
+        registrations.heal();
+    }
+
+    private boolean report(@Nullable Machine host, String what) {
+        if (host != null) {
+            listener.happened(host, what);
+        }
+        return host != null;
+    }
+
+    /** A bug in a snapshot method usually affects all members, so half of these faults do. */
+    private boolean throwInSnapshots(Injection injection) {
+        Machine victim = injection.victim(cluster.running(), cluster.leader());
+        if (victim == null || mistakes.useHealthyMachine(injection.random()) == null) {
+            return false;
+        }
+        for (Machine host : injection.random().nextBoolean() ? List.of(victim) : cluster.running()) {
+            registrations.throwInSnapshots(host, injection.lastsNanos());
+            long number = listener.began(host, "snapshots throw");
+            world.time().schedule(injection.lastsNanos(), () -> listener.ended(number));
+        }
+        return true;
+    }
+
+    /** Restarts a member with options that contradict its data. The start must fail, and a correct one must work. */
+    private boolean resumeMismatched(Injection injection) {
+        Machine victim = injection.victim(established(), cluster.leader());
+        MemberHistory member = victim == null ? null : history.on(victim);
+        if (victim == null || member == null || cluster.disks().hasTrouble(victim)) {
+            return false; // the check covers only data that can be read
+        }
+        List<LogEntry> stored = history.committed().subList(0, (int)
+                Math.min(member.reportedCommit(), Math.min(member.firmIndex(), history.committedIndex())));
+        if (stored.stream().noneMatch(registrations::showsUse)) {
+            return false;
+        }
+        Variant variant = mismatch(injection, stored.stream().anyMatch(MistakeFaults::hasCatalog));
+        listener.happened(victim, "is killed, and resumed with state machines " + variant);
+        victim.kill();
+        registrations.with(victim, variant, () -> {
+            RaftException refusal = victim.start(MemberBootstrap.Intent.RESUME, List.of());
+            reached.reachedIf(refusal instanceof InvalidDataException, Situation.MISMATCHED_RESUME_REJECTED);
+        });
+        if (victim.member() != null) {
+            onViolation.accept(new Violation(CHECK, victim + " has resumed with state machines " + variant));
+        }
+        cluster.start(victim);
+        return true;
+    }
+
+    /** @param areKindsKnown whether there is a catalog; protocol level 1 records no kinds */
+    private Variant mismatch(Injection injection, boolean areKindsKnown) {
+        if (!registrations.hasMachines()) {
+            return Variant.OTHER_LOG_USE;
+        }
+        List<Variant> variants = List.of(Variant.OTHER_LOG_USE, Variant.WITHOUT_USED, Variant.OTHER_KIND);
+        return injection.random().oneOf(areKindsKnown ? variants : variants.subList(0, 2));
+    }
+
+    private static boolean hasCatalog(LogEntry entry) {
+        return entry.kind() == EntryKind.CONFIG
+                && Configuration.decode(entry.payload()).level() >= ProtocolLevel.MACHINE_CATALOG;
+    }
+
+    /** Below protocol level 2, the leader may be a version that does not check joiners. */
+    private boolean joinMismatched(Injection injection) {
+        List<String> via = cluster.running().stream().map(Machine::address).toList();
+        if (via.isEmpty()
+                || (joiner != null && joiner.isUp())
+                || history.committed().stream().noneMatch(MistakeFaults::hasCatalog)
+                || history.committed().stream().noneMatch(registrations::showsUse)) {
+            return false;
+        }
+        Machine host = joiner == null ? newJoiner() : joiner;
+        joiner = host;
+        host.disk().wipe();
+        Variant variant = mismatch(injection, true);
+        listener.happened(host, "tries to join with state machines " + variant);
+        registrations.with(host, variant, () -> host.start(MemberBootstrap.Intent.JOIN, via));
+        world.time().schedule(JOIN_NANOS + injection.lastsNanos(), host::kill);
+        return true;
+    }
+
+    private Machine newJoiner() {
+        Machine host = world.machine(new Machine.Owner() {
+            @Override
+            public void notReady(Machine machine, @Nullable Throwable cause) {
+                reached.reachedIf(String.valueOf(cause).contains("state machine"), Situation.MISMATCHED_JOIN_REJECTED);
+            }
+
+            @Override
+            public void broke(Machine machine, Throwable failure) {
+                cluster.broke(machine, failure);
+            }
+        });
+        host.tune(options -> registrations.register(host, options));
+        return host;
+    }
+
+    @Override
+    public void commits(MemberHistory member, LogEntry entry) {
+        Machine host = joiner;
+        if (host != null
+                && entry.kind() == EntryKind.CONFIG
+                && Configuration.decode(entry.payload()).servers().stream()
+                        .anyMatch(server -> server.address().equals(host.address()))) {
+            throw new Violation(
+                    CHECK, "entry " + entry.index() + " admits " + host + ", whose state machines do not fit");
+        }
+    }
+
+    /** Rolls back the upgrade that added a state machine on one member, and later repeats the upgrade. */
+    private boolean restartWithoutSpare(Injection injection) {
+        Machine victim = injection.victim(established(), cluster.leader());
+        if (victim == null || !registrations.hasMachines()) {
+            return false;
+        }
+        listener.happened(victim, "is restarted without its unused state machine");
+        victim.kill();
+        registrations.with(victim, Variant.WITHOUT_SPARE, () -> cluster.start(victim));
+        int process = victim.processes();
+        world.time().schedule(injection.lastsNanos(), () -> {
+            if (!isOver && victim.processes() == process && victim.member() != null) {
+                listener.happened(victim, "is restarted with its unused state machine");
+                victim.kill();
+                cluster.start(victim);
+            }
+        });
+        return true;
+    }
+
+    /** Returns the running members that have finished joining and are not leaving. */
+    private List<Machine> established() {
+        return cluster.with(MembershipStatus.MEMBER).stream()
+                .filter(Machine::isReady)
+                .toList();
+    }
+}

@@ -1,0 +1,73 @@
+package dev.pando.testkit.workload;
+
+import dev.pando.MachineHaltedException;
+import dev.pando.MachineType;
+import dev.pando.NotDoneException;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.cluster.Cluster;
+import dev.pando.testkit.history.ClusterHistory;
+import dev.pando.testkit.plan.Plan;
+import dev.pando.testkit.world.Machine;
+import java.util.Locale;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+/**
+ * Checks that a sound operation never fails because of another caller's mistake. Other faults may fail it, but not with
+ * a rejection by the catalog or a codec, with a halt that its own state machine's poison does not explain, or with the
+ * loss of a session that could not have expired.
+ */
+final class HealthyOperations {
+    static final String NAME = "HealthyMachinesServe";
+
+    private final Cluster cluster;
+    private final ClusterHistory history;
+    private final Consumer<Violation> onViolation;
+    private final boolean areSessionsShort;
+
+    HealthyOperations(Cluster cluster, ClusterHistory history, Plan plan, Consumer<Violation> onViolation) {
+        this.cluster = cluster;
+        this.history = history;
+        this.onViolation = onViolation;
+        this.areSessionsShort = plan.workload().sessionTtlMs() < 60_000 + 2 * plan.faultNanos() / 1_000_000;
+    }
+
+    static Throwable causeOf(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    /** Checks the failure of a sound command or query that the member or client on a host received. */
+    void checkFailure(Machine host, MachineType<?, ?> type, Throwable failure) {
+        Throwable cause = causeOf(failure);
+        String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+        boolean isCausedByMistake = cause instanceof MachineHaltedException halted
+                ? !isPoison(type.id(), halted.index())
+                : (cause instanceof NotDoneException && message.contains("state machine"))
+                        || (message.contains("session") && !mayLoseSession(host));
+        if (isCausedByMistake) {
+            onViolation.accept(
+                    new Violation(NAME, "a sound operation on " + type + " failed on " + host + ": " + cause, cause));
+        }
+    }
+
+    /** Returns whether a fault explains the end of the session of a host's member or client. */
+    boolean mayLoseSession(Machine host) {
+        return cluster.memberships().containsKey(host) ? cluster.mayBeRemoved(host) : areSessionsShort;
+    }
+
+    /** Returns whether the entry at an index is a command on which the state machine with this id throws. */
+    boolean isPoison(int machine, long index) {
+        if (index < 1 || index > history.committedIndex()) {
+            return false;
+        }
+        LogEntry entry = history.committed().get((int) index - 1);
+        if (entry.kind() != EntryKind.DATA || entry.machine() != machine) {
+            return false;
+        }
+        return machine == KeyValueMachine.TYPE.id()
+                ? KeyValueMachine.isPoison(Payload.decode(entry.payload()))
+                : TallyMachine.Command.parse(entry.payload()).action() == TallyMachine.Action.POISON;
+    }
+}

@@ -1,0 +1,98 @@
+package dev.pando.testkit.workload;
+
+import dev.pando.MachinesStatus;
+import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.situation.SituationCounter;
+import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.World;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Acts as an operator who watches each member's state machines. When one has halted, the operator skips the command or
+ * retires the state machine. A halt anywhere but at the state machine's own poison is a violation.
+ */
+final class MachineOperator {
+    private static final long POLL_NANOS = 300_000_000;
+
+    private final World world;
+    private final HealthyOperations healthy;
+    private final SituationCounter reached;
+    private final Consumer<Violation> onViolation;
+
+    /** The time until which the operator leaves a state machine halted, by name. */
+    private final Map<String, Long> ignoredUntilNanos = new HashMap<>();
+
+    /** Whether the remedy for {@link TallyMachine#RETIRABLE} is to retire it. */
+    private boolean retires;
+
+    MachineOperator(World world, HealthyOperations healthy, SituationCounter reached, Consumer<Violation> onViolation) {
+        this.world = world;
+        this.healthy = healthy;
+        this.reached = reached;
+        this.onViolation = onViolation;
+    }
+
+    void ignore(String name, long forNanos) {
+        ignoredUntilNanos.put(name, world.nowNanos() + forNanos);
+    }
+
+    void stopIgnoring() {
+        ignoredUntilNanos.clear();
+    }
+
+    /** Needs protocol level 2. */
+    void retireAtNextHalt() {
+        retires = true;
+    }
+
+    /** Polls a member for as long as it runs. */
+    void watch(Machine host, LocalMember member) {
+        poll(host, member, CompletableFuture.completedFuture(null));
+    }
+
+    static List<MachineStatus> haltedOn(LocalMember member) {
+        return member.status().machines().map(MachinesStatus::details).orElse(List.of()).stream()
+                .filter(machine -> machine.haltedIndex() != 0)
+                .sorted((a, b) -> Long.compare(a.haltedIndex(), b.haltedIndex()))
+                .toList();
+    }
+
+    /** @param before the previous request to this member */
+    private void poll(Machine host, LocalMember member, CompletableFuture<?> before) {
+        world.time().schedule(POLL_NANOS, () -> {
+            if (host.member() != member) {
+                return;
+            }
+            CompletableFuture<?> inFlight = before;
+            for (MachineStatus halted : haltedOn(member)) {
+                reached.reached(Situation.MACHINES_HALTED);
+                if (!healthy.isPoison(MachineRegistry.idOf(halted.name()), halted.haltedIndex())) {
+                    onViolation.accept(new Violation(
+                            HealthyOperations.NAME,
+                            "'" + halted.name() + "' halted on " + host + " without poison: " + halted.trouble()));
+                } else if (inFlight == before && before.isDone() && !isIgnored(halted)) {
+                    inFlight = remedy(member, halted);
+                }
+            }
+            poll(host, member, inFlight);
+        });
+    }
+
+    private boolean isIgnored(MachineStatus halted) {
+        return world.nowNanos() < ignoredUntilNanos.getOrDefault(halted.name(), Long.MIN_VALUE);
+    }
+
+    private CompletableFuture<?> remedy(LocalMember member, MachineStatus halted) {
+        return retires && halted.name().equals(TallyMachine.RETIRABLE.name())
+                ? member.retireAsync(halted.name()).thenRun(() -> reached.reached(Situation.MACHINE_RETIRED))
+                : member.skipAsync(halted.haltedIndex()).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
+    }
+}
