@@ -6,13 +6,20 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A cluster member running in this process. All methods are thread-safe. */
+/**
+ * A cluster member running in this process. All methods are thread-safe.
+ *
+ * <p>Continuations of the member's futures and its state machines run on threads that the member needs. There, a
+ * blocking method of this member or its handles, including {@link #close}, throws {@link IllegalStateException} before
+ * it has any effect. So do {@code join} and {@code get} on an incomplete future of the member, or on one derived from
+ * it; the operation itself continues. Subscribers may block: see {@link #onTerm}.
+ */
 public interface Member extends AutoCloseable {
 
     /** Returns this member's id and address. */
     Peer self();
 
-    /** Returns the current term and its leader, as known to this member. */
+    /** Returns the current term and its leader, as known to this member. A stopped member knows no leader. */
     Term term();
 
     /** Returns the latest cluster membership known to this member, which may not be committed yet. */
@@ -36,7 +43,8 @@ public interface Member extends AutoCloseable {
      * @param timeToLive how long the session may be idle before it expires, in replicated time; clamped to between 1 s
      *     and 24 h
      * @return a future that fails with {@link NoLeaderException} if no leader opened the session within
-     *     {@link RaftOptions#appendTimeout}. If the session is opened after all, it expires unused
+     *     {@link RaftOptions#appendTimeout}. If the session is opened after all, it expires unused. It fails with
+     *     {@link NotDoneException} if the cluster has 4,096 client sessions and all are in use
      */
     CompletableFuture<ClientSession> openClientSession(Duration timeToLive);
 
@@ -89,7 +97,10 @@ public interface Member extends AutoCloseable {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement retireAsync().");
     }
 
-    /** Returns the status of this member and what it knows of the others. This call is cheap and sends no request. */
+    /**
+     * Returns the status of this member and what it knows of the others. This call is cheap and sends no request. A
+     * stopped member reports no leader, and its {@link Status#obstacle} says why it stopped.
+     */
     Status status();
 
     /**
@@ -99,17 +110,22 @@ public interface Member extends AutoCloseable {
     CompletableFuture<Status> clusterStatus();
 
     /**
-     * Calls the consumer with the current term and leader, and then on each change, on one of this member's threads.
+     * Calls the consumer with the current term and leader, and then on each change.
+     *
+     * <p>One thread calls all of this member's subscribers, in order, and does nothing else. A subscriber may therefore
+     * call blocking methods, including {@link #close} and {@link #leave}; it delays only the other subscribers. What it
+     * throws is logged. A subscriber that is 1,024 notifications behind loses its oldest ones. {@code close} and
+     * {@code leave} wait up to a second for the last notifications; {@link #closed} does not.
      */
     Subscription onTerm(Consumer<Term> consumer);
 
-    /** Calls the consumer with the current roster, and then on each change, on one of this member's threads. */
+    /** Calls the consumer with the current roster, and then on each change. See {@link #onTerm}. */
     Subscription onRoster(Consumer<Roster> consumer);
 
     /**
      * Calls the consumer for each cluster event that this member observes: elections, leader and membership changes,
-     * unresponsive members, snapshots and disk problems. Events are delivered one at a time on one of this member's
-     * threads, starting with those in {@link Status#events}.
+     * unresponsive members, snapshots and disk problems. It starts with the events in {@link Status#events}. See
+     * {@link #onTerm}.
      */
     Subscription onEvent(Consumer<MemberEvent> consumer);
 
@@ -222,7 +238,8 @@ public interface Member extends AutoCloseable {
     /**
      * Stops this member. A durable member stays in the cluster and can be resumed from its data. A leader first
      * transfers leadership, waiting at most one election timeout. An ephemeral member cannot be resumed, so it also
-     * tries to leave the cluster, for up to about two election timeouts. This method is idempotent.
+     * tries to leave the cluster, for up to about two election timeouts. This method is idempotent. An interrupt does
+     * not end the wait, and the interrupt status stays set.
      */
     @Override
     void close();
@@ -231,6 +248,9 @@ public interface Member extends AutoCloseable {
      * Returns a future that completes when this member has stopped. It completes normally after {@link #close} or
      * {@link #leave}. Otherwise it fails with the cause: {@link RemovedException} if the member was removed,
      * {@link StorageFailedException} if its disk failed, or any other error that stopped it.
+     *
+     * <p>All callers share the future, so {@code complete} and {@code cancel} do nothing and return false, and
+     * {@code orTimeout} and {@code completeOnTimeout} return a copy.
      */
     CompletableFuture<Void> closed();
 

@@ -8,12 +8,21 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A client that connects to a cluster through any member, without being a member itself. It fails over to another
  * member when its connection is lost, and uses a session so that each payload takes effect once, however often it is
  * retried. All methods are thread-safe.
+ *
+ * <p>The client leaves a member that is unresponsive or cut off from the leader within two election timeouts. It stays
+ * connected while idle and follows membership changes, so it outlives the members that it was given.
+ *
+ * <p>One thread runs the continuations of the client's futures. They may call blocking methods, which delays the other
+ * continuations, but {@code join} and {@code get} on an incomplete future of the client throw
+ * {@link IllegalStateException} there. So does a call that blocks the thread that the connected member, if it is in
+ * this process, needs to respond.
  *
  * <p>The session expires after 15 minutes of inactivity, measured in replicated time, which does not advance while
  * nothing is appended. An open client that can reach the cluster keeps its session alive by appending a small entry
@@ -51,7 +60,7 @@ public interface PandoClient extends AutoCloseable {
      *     remedy
      */
     static PandoClient connect(List<String> via, Duration timeout, TlsOptions tls) {
-        return RemoteClient.overTcp(via, timeout, tls);
+        return RemoteClient.overTcp(via, timeout, Objects.requireNonNull(tls, "tls"));
     }
 
     /**
@@ -76,9 +85,9 @@ public interface PandoClient extends AutoCloseable {
      * @throws EntryTooLargeException if the payload exceeds the cluster's maximum entry size; it was not appended
      * @throws OutcomeUnknownException if, after the payload was sent, no response arrives in time, the client is
      *     closed, or the thread is interrupted (its interrupt status stays set). The payload may still be committed, at
-     *     most once. Also thrown if the client's session expired or was evicted; the payload may have been committed
-     *     before that
-     * @throws NotDoneException if the timeout or interrupt happens before the payload was sent; it will not be appended
+     *     most once. Also thrown if the client's session expired or was evicted while an attempt had no response
+     * @throws NotDoneException if the cluster rejects the payload, or the timeout or interrupt happens before it was
+     *     sent; it will not be appended
      * @throws ClosedException if the client is already closed; the payload was not appended
      */
     Appended append(byte[] payload);
@@ -90,14 +99,26 @@ public interface PandoClient extends AutoCloseable {
      *
      * <ul>
      *   <li>Timeouts are 30 s. Up to 1,024 commands and payloads, or 16 MiB, may be pending.
-     *   <li>If a member's state machines have halted, the client tries other members until the timeout. It throws no
-     *       {@link MachineHaltedException}, but includes that exception's text in its own.
+     *   <li>If a command's state machine has halted on the member, the client tries each other member once before it
+     *       throws {@link MachineHaltedException}. With members at protocol level 1, it tries until the timeout.
      *   <li>{@link Consistency#LOCAL} reads may return older state after a failover to another member.
-     *   <li>A command for a state machine that the members have not registered fails with an
-     *       {@link OutcomeUnknownException} that says so. A read that the member finds invalid, or for which the state
-     *       machine throws, fails with {@link NotDoneException}.
-     *   <li>Results larger than 4 MiB are not sent. Such a command fails with {@link OutcomeUnknownException}, and such
-     *       a read with {@link NotDoneException}.
+     *   <li>A command whose result exceeds {@link RaftOptions#maxEntryBytes} plus 4 MiB fails with
+     *       {@link OutcomeUnknownException}.
+     * </ul>
+     *
+     * <p>A read returns what the query returned, including null, and throws what it threw, with these differences:
+     *
+     * <ul>
+     *   <li>An exception keeps its class and the first 20,000 characters of its message, but not its cause or stack
+     *       trace. This applies to Pando's exceptions and to common unchecked ones of the JDK, such as
+     *       {@link IllegalArgumentException}. Any other class, even a subclass, becomes {@link QueryFailedException}.
+     *   <li>A name or kind that the member has not registered fails with {@link NotDoneException}.
+     *   <li>A query and its result may each have {@link RaftOptions#maxEntryBytes} plus 4 MiB. A larger query fails
+     *       with {@link EntryTooLargeException}, and a larger result with {@link NotDoneException}.
+     *   <li>If the state machine has halted, the client tries each other member once before it throws
+     *       {@link MachineHaltedException}.
+     *   <li>A member at protocol level 1 reports null, exceptions and results above 4 MiB as {@link NotDoneException},
+     *       and a halt with index 0.
      * </ul>
      *
      * @param type the type that the members registered with {@link RaftOptions#machine}
@@ -105,8 +126,8 @@ public interface PandoClient extends AutoCloseable {
     <C, R> Machine<C, R> machine(MachineType<C, R> type);
 
     /**
-     * Streams committed entries from one member, starting at an index. If that member is lost, the stream fails over to
-     * another one, with no timeout.
+     * Streams committed entries from one member, starting at an index. If that member is lost, unresponsive or cut off
+     * from the leader, the stream fails over to another one, with no timeout.
      *
      * @param fromIndex the first index to deliver, 1 or more
      * @param follow whether to wait for more entries at the end of the log. If false, at the end of the log
@@ -137,12 +158,12 @@ public interface PandoClient extends AutoCloseable {
     Status status();
 
     /**
-     * Asks the member that this client is, or was last, connected to to leave its cluster, and waits until it has left.
-     * The request never fails over to another member.
+     * Asks the member that this client last used, or else first connected to, to leave its cluster, and waits until it
+     * has left. The request never fails over to another member.
      *
      * @throws NotDoneException if the member cannot leave, or the request could not be sent
      * @throws OutcomeUnknownException if the request was sent but is not confirmed within 90 s, or the thread is
-     *     interrupted (its interrupt status stays set); retry the call
+     *     interrupted (its interrupt status stays set); retry the call, which then asks the same member
      */
     void leave();
 
@@ -280,7 +301,8 @@ public interface PandoClient extends AutoCloseable {
 
     /**
      * Closes the client. Pending appends fail with {@link OutcomeUnknownException} if they were sent, and with
-     * {@link NotDoneException} otherwise. This method is idempotent.
+     * {@link NotDoneException} otherwise. It waits up to 500 ms for the cluster to end the client's session, which
+     * otherwise expires. This method is idempotent.
      */
     @Override
     void close();

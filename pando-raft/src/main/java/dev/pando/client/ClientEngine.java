@@ -15,9 +15,11 @@ import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.LeaveRequest;
 import dev.pando.client.request.PendingRequests;
 import dev.pando.client.tail.TailStream;
+import dev.pando.core.membership.MemberId;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.PendingCalls;
+import dev.pando.internal.QueryOutcome;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import java.util.ArrayList;
@@ -59,11 +61,19 @@ final class ClientEngine implements FailoverConnection.Owner {
     private @Nullable CompletableFuture<FailoverConnection.Peer> connecting;
     private long lastRequestId = FailoverConnection.PING;
 
+    /** The member of a leave request that is in flight or in doubt. A retry must not remove another member. */
+    private FailoverConnection.@Nullable Peer leaving;
+
     // Accessed by any thread.
     private final ConcurrentLinkedQueue<ClientAppend> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
     private final PendingCalls calls = new PendingCalls();
     private final Set<TailStream> tails = ConcurrentHashMap.newKeySet();
+
+    /** Completes when the loop is closed. */
+    private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<@Nullable Void>();
+
+    private volatile @Nullable MemberId member;
 
     /** Set by the loop before it fails the pending calls. A thread that submits a call later fails that call itself. */
     private volatile @Nullable ClosedException closed;
@@ -138,13 +148,19 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     /**
-     * Queries a state machine and returns the encoded result.
+     * Queries a state machine and returns the outcome.
      *
      * @param timeoutNanos the timeout, or {@link Long#MAX_VALUE} for none
      */
-    CompletableFuture<byte[]> query(
+    CompletableFuture<QueryOutcome> query(
             MachineType<?, ?> machine, byte[] query, Consistency consistency, long timeoutNanos) {
         return call(result -> requests.query(machine, query, consistency, timeoutNanos, result));
+    }
+
+    /** Returns the member that the client is, or was last, connected to. */
+    @Nullable
+    MemberId member() {
+        return member;
     }
 
     /** Returns why pending commands are stalled, for error messages; empty if unknown. */
@@ -155,7 +171,11 @@ final class ClientEngine implements FailoverConnection.Owner {
     BufferedListener tail(long from, boolean follow) {
         TailStream tail = new TailStream(loop, transport, random, addresses, from, follow, tails::remove);
         tails.add(tail);
-        loop.execute(() -> tail.start(peerAddress()));
+        loop.execute(() -> {
+            if (closed == null) {
+                tail.start(peerAddress());
+            }
+        });
         ClosedException why = closed;
         if (why != null) {
             tail.failListener("the client is closed.", why);
@@ -163,10 +183,10 @@ final class ClientEngine implements FailoverConnection.Owner {
         return tail.listener();
     }
 
-    /** Makes the member that the client is, or was last, connected to leave its cluster. */
+    /** Makes the member that the client last used leave its cluster. A failover while idle does not change it. */
     CompletableFuture<@Nullable Void> leave() {
         return this.<@Nullable Void>call((CompletableFuture<@Nullable Void> left) -> {
-            FailoverConnection.Peer peer = connection.peer();
+            FailoverConnection.Peer peer = leaving != null ? leaving : connection.lastUsed();
             if (peer == null) {
                 left.completeExceptionally(new NotDoneException(
                         "The client has not connected to any member yet, so no member was asked to leave."));
@@ -174,7 +194,11 @@ final class ClientEngine implements FailoverConnection.Owner {
             }
             LeaveRequest request = new LeaveRequest(loop, transport, random, addresses, requests, peer, left);
             leaveRequests.add(request);
-            whenDone(left, () -> leaveRequests.remove(request));
+            leaving = peer;
+            whenDone(left, () -> {
+                leaveRequests.remove(request);
+                leaving = request.isInDoubt() ? peer : null;
+            });
             request.connect();
         });
     }
@@ -185,17 +209,13 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     /**
-     * Fails all pending calls, then stops the loop.
+     * Fails all pending calls, ends the session if the cluster responds promptly, then stops the loop.
      *
      * @param cause the failure that stops the client, or null if the application closed it
      */
     CompletableFuture<@Nullable Void> close(@Nullable Throwable cause) {
-        CompletableFuture<@Nullable Void> done = new CompletableFuture<@Nullable Void>();
-        loop.execute(() -> {
-            shutDown(cause);
-            done.complete(null);
-        });
-        return done;
+        loop.execute(() -> shutDown(cause));
+        return terminated;
     }
 
     @Override
@@ -205,6 +225,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public void onConnected() {
+        member = Objects.requireNonNull(connection.peer()).id();
         CompletableFuture<FailoverConnection.Peer> waiting = connecting;
         if (waiting != null) {
             connecting = null;
@@ -229,10 +250,14 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     @Override
     public void onPacket(Packet packet) {
-        if (packet instanceof Packet.Appended appended) {
+        if (closed != null) {
+            appender.receivedAfterClose(packet);
+        } else if (packet instanceof Packet.Appended appended) {
             appender.received(appended);
         } else if (packet instanceof Packet.CommandResults results) {
             appender.received(results);
+        } else if (packet instanceof Packet.ResultChunk chunk) {
+            appender.received(chunk);
         } else if (packet instanceof Packet.AppendRefused refused) {
             appender.received(refused);
         } else if (packet instanceof Packet.SessionOpened opened) {
@@ -276,6 +301,7 @@ final class ClientEngine implements FailoverConnection.Owner {
                 ? new ClosedException("The client is closed.")
                 : new ClosedException("The client has stopped: " + cause, cause);
         closed = why;
+        boolean isGraceful = false;
         try {
             failInbox(why);
             appender.close("The client was closed.");
@@ -283,11 +309,24 @@ final class ClientEngine implements FailoverConnection.Owner {
             List.copyOf(leaveRequests).forEach(request -> request.fail("The client was closed."));
             requests.close(why);
             tails.forEach(tail -> tail.end("the client was closed."));
-            connection.close();
+            isGraceful = cause == null;
         } finally {
             calls.failAll();
             limiter.close();
+            if (isGraceful) {
+                appender.endSession(this::terminate);
+            } else {
+                terminate();
+            }
+        }
+    }
+
+    private void terminate() {
+        try {
+            connection.close();
+        } finally {
             loop.close();
+            terminated.complete(null);
         }
     }
 
@@ -314,7 +353,11 @@ final class ClientEngine implements FailoverConnection.Owner {
     private <T extends @Nullable Object> CompletableFuture<T> call(Consumer<CompletableFuture<T>> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         calls.add(result, () -> result.completeExceptionally(Objects.requireNonNull(closed)));
-        loop.execute(() -> task.accept(result));
+        loop.execute(() -> {
+            if (closed == null) { // the loop outlives the calls while the session ends
+                task.accept(result);
+            }
+        });
         return result;
     }
 

@@ -24,7 +24,10 @@ import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.Interrupts;
+import dev.pando.internal.QueryOutcome;
 import dev.pando.internal.ThreadEventLoop;
+import dev.pando.internal.Timeouts;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
@@ -71,6 +74,7 @@ public final class RemoteClient implements PandoClient {
     private final CallbackThread callbacks;
     private final ClientAppendLimiter limiter = new ClientAppendLimiter(MAX_PENDING, MAX_PENDING_BYTES);
     private final ClientEngine engine;
+    private final ClientGuards guards;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     /** Taken from the first member's handshake; all members have the same value. */
@@ -81,9 +85,10 @@ public final class RemoteClient implements PandoClient {
         this.addresses = addresses;
         String name = "pando-client-" + CLIENT_COUNT.incrementAndGet();
         this.loop = new ThreadEventLoop(name, RemoteClient::newDaemonThread, this::onLoopFailure);
-        this.callbacks = new CallbackThread(name + "-callbacks");
+        this.callbacks = new CallbackThread(name + "-callbacks", LOG::warn);
         this.engine =
                 new ClientEngine(loop, transport, random, callbacks, addresses, limiter, ClientEngine.SESSION_TTL_MS);
+        this.guards = new ClientGuards(loop, callbacks, engine::member);
     }
 
     /** Creates a daemon thread, so that an unclosed client does not keep the JVM alive. */
@@ -101,7 +106,9 @@ public final class RemoteClient implements PandoClient {
      * @throws dev.pando.NoLeaderException if no member responds within the timeout
      */
     public static RemoteClient overTcp(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
-        KnownAddresses addresses = new KnownAddresses(via);
+        KnownAddresses addresses = new KnownAddresses(List.copyOf(via));
+        Objects.requireNonNull(timeout, "timeout");
+        Interrupts.check("the client connected");
         TcpOptions options = TcpOptions.builder().tls(tls).build();
         return connect(addresses, timeout, new TcpTransport(options), new SecureRandom());
     }
@@ -114,8 +121,7 @@ public final class RemoteClient implements PandoClient {
             KnownAddresses addresses, Duration timeout, Transport transport, RandomGenerator random) {
         RemoteClient client = new RemoteClient(addresses, transport, random);
         try {
-            client.maxEntryBytes = await(
-                            client.engine.connect(TimeUnit.NANOSECONDS.convert(timeout)), "a connection to a member")
+            client.maxEntryBytes = await(client.engine.connect(Timeouts.toNanos(timeout)), "a connection to a member")
                     .maxEntryBytes();
             return client;
         } catch (Throwable failure) {
@@ -126,7 +132,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Appended> appendAsync(byte[] payload) {
-        ClientAppend append = ClientAppend.shared(payload);
+        ClientAppend append = ClientAppend.shared(payload, guards.futures);
         try {
             acquireCapacity(append, Long.MAX_VALUE);
         } catch (RaftException rejected) {
@@ -168,11 +174,13 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
+        Objects.requireNonNull(type, "type");
         return new RemoteMachine<>(type, this);
     }
 
     /** Submits a command and waits for its encoded {@code CommandOutcome}. */
-    byte[] submit(int machine, byte[] command, long timeoutNanos) {
+    byte[] submit(MachineType<?, ?> machine, byte[] command, long timeoutNanos) {
+        guards.machineCalls.check();
         ClientCommand pending = new ClientCommand(machine, command, true);
         return submit(pending, pending.outcome(), timeoutNanos);
     }
@@ -181,7 +189,7 @@ public final class RemoteClient implements PandoClient {
      * Submits a command asynchronously. The future completes on the callback thread; cancelling it withdraws the
      * command if it has not been sent.
      */
-    CompletableFuture<byte[]> submitAsync(int machine, byte[] command) {
+    CompletableFuture<byte[]> submitAsync(MachineType<?, ?> machine, byte[] command) {
         ClientCommand pending = new ClientCommand(machine, command, false);
         try {
             checkOpen();
@@ -202,10 +210,11 @@ public final class RemoteClient implements PandoClient {
         return pending.outcome();
     }
 
-    /** Queries a state machine and waits for the encoded result. */
-    byte[] read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
+    /** Queries a state machine and waits for the outcome. */
+    QueryOutcome read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
+        guards.machineCalls.check();
         checkOpen();
-        CompletableFuture<byte[]> result = engine.query(machine, query, consistency, REQUEST_TIMEOUT_NANOS);
+        CompletableFuture<QueryOutcome> result = engine.query(machine, query, consistency, REQUEST_TIMEOUT_NANOS);
         try {
             return await(result, "the result of a read");
         } finally {
@@ -214,10 +223,14 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Queries a state machine asynchronously. The future completes on the loop. */
-    CompletableFuture<byte[]> readAsync(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
+    CompletableFuture<QueryOutcome> readAsync(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
         return isClosed.get()
                 ? CompletableFuture.failedFuture(closed())
                 : engine.query(machine, query, consistency, Long.MAX_VALUE);
+    }
+
+    ClientGuards guards() {
+        return guards;
     }
 
     Executor callbacks() {
@@ -230,7 +243,7 @@ public final class RemoteClient implements PandoClient {
             throw new IllegalArgumentException("The start index must be at least 1, not " + fromIndex + ".");
         }
         checkOpen();
-        return engine.tail(fromIndex, follow);
+        return engine.tail(fromIndex, follow).guardedBy(guards.tails);
     }
 
     @Override
@@ -241,6 +254,8 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public Backup backup(OutputStream out) throws IOException {
+        guards.tails.check();
+        Objects.requireNonNull(out, "out");
         ClusterId cluster = status().cluster();
         long last = await(engine.readIndex(STATUS_TIMEOUT_NANOS), "the commit index");
         BackupWriter writer = new BackupWriter(out, cluster);
@@ -270,7 +285,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void remove(MemberId member) {
-        awaitAdminOperation(removeAsync(member));
+        awaitAdminOperation(AdminOperation.removal(Objects.requireNonNull(member)));
     }
 
     @Override
@@ -281,7 +296,8 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void skip(long index) {
-        awaitAdminOperation(skipAsync(index));
+        guards.machineCalls.check();
+        awaitAdminOperation(AdminOperation.skip(index));
     }
 
     @Override
@@ -291,7 +307,8 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void retire(String machine) {
-        awaitAdminOperation(retireAsync(machine));
+        guards.machineCalls.check();
+        awaitAdminOperation(AdminOperation.retirement(machine));
     }
 
     @Override
@@ -301,7 +318,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void reconfigure(Reconfiguration wanted) {
-        awaitAdminOperation(reconfigureAsync(wanted));
+        awaitAdminOperation(AdminOperation.reconfiguration(Objects.requireNonNull(wanted)));
     }
 
     @Override
@@ -312,12 +329,12 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void transferLeadership() {
-        awaitAdminOperation(transferLeadershipAsync());
+        awaitAdminOperation(AdminOperation.transfer(null));
     }
 
     @Override
     public void transferLeadership(MemberId target) {
-        awaitAdminOperation(transferLeadershipAsync(target));
+        awaitAdminOperation(AdminOperation.transfer(Objects.requireNonNull(target)));
     }
 
     @Override
@@ -333,7 +350,7 @@ public final class RemoteClient implements PandoClient {
 
     /** Starts an admin operation. The future completes on the callback thread, because the loop must never block. */
     private CompletableFuture<Void> runAdmin(AdminOperation operation) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
+        CompletableFuture<Void> result = guards.futures.newFuture();
         CompletableFuture<?> unused = engine.runAdmin(operation)
                 .whenCompleteAsync(
                         (done, failure) -> {
@@ -347,9 +364,10 @@ public final class RemoteClient implements PandoClient {
         return result;
     }
 
-    private static void awaitAdminOperation(CompletableFuture<Void> result) {
+    /** Waits for the engine's own future, so that the call also works on the callback thread. */
+    private void awaitAdminOperation(AdminOperation operation) {
         await(
-                result,
+                engine.runAdmin(operation),
                 e -> new OutcomeUnknownException(
                         "The thread was interrupted while waiting for the response. The operation may have taken effect"
                                 + " or still may.",
@@ -364,10 +382,10 @@ public final class RemoteClient implements PandoClient {
         limiter.close();
         CompletableFuture<?> ended = engine.close(null);
         if (Thread.currentThread() != loop.thread()) {
-            awaitShutdown(ended);
+            Interrupts.runUninterruptibly(() -> awaitShutdown(ended));
         }
         callbacks.close();
-        transport.close();
+        Interrupts.runUninterruptibly(transport::close);
     }
 
     private void acquireCapacity(ClientAppend append, long timeoutNanos) {
@@ -442,18 +460,14 @@ public final class RemoteClient implements PandoClient {
         return new IllegalStateException("The client failed with an unexpected error.", e.getCause());
     }
 
-    /** Waits for the engine to shut down and its thread to end, which is quick because the engine never blocks. */
-    private void awaitShutdown(CompletableFuture<?> ended) {
+    /** Waits for the engine to shut down and its thread to end, which takes half a second at most. */
+    private void awaitShutdown(CompletableFuture<?> ended) throws InterruptedException {
         try {
-            try {
-                ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            } catch (ExecutionException | TimeoutException e) {
-                LOG.warn("The client did not shut down cleanly.", e);
-            }
-            loop.thread().join(SHUTDOWN_TIMEOUT_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            ended.get(SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("The client did not shut down cleanly.", e);
         }
+        loop.thread().join(SHUTDOWN_TIMEOUT_MS);
     }
 
     private void checkOpen() {

@@ -8,6 +8,7 @@ import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
 import dev.pando.transport.Transport;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class ThreadlessClient {
      */
     public <C, R> CompletableFuture<R> submit(MachineType<C, R> type, C command) {
         byte[] encoded = type.commands().encode(command);
-        ClientCommand pending = new ClientCommand(type.id(), encoded, false);
+        ClientCommand pending = new ClientCommand(type, encoded, false);
         limiter.forceAcquire(encoded.length);
         engine.submit(pending);
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
@@ -62,9 +63,13 @@ public final class ThreadlessClient {
 
     /** Queries a state machine with no timeout. The future completes on the loop. */
     public <C, R> CompletableFuture<R> read(MachineType<C, R> type, C query, Consistency consistency) {
-        byte[] encoded = type.commands().encode(query);
-        return RemoteMachine.decoded(
-                engine.query(type, encoded, consistency, Long.MAX_VALUE), type.results()::decode, Runnable::run);
+        return RemoteMachine.readAsync(
+                type,
+                query,
+                consistency,
+                bytes -> engine.query(type, bytes, consistency, Long.MAX_VALUE),
+                Runnable::run,
+                BlockingGuard.NONE);
     }
 
     /**

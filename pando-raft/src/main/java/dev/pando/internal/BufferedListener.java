@@ -34,6 +34,7 @@ public final class BufferedListener implements Listener {
     private final ArrayDeque<Entry> buffer = new ArrayDeque<>();
     private long owedCredit;
     private boolean closed;
+    private BlockingGuard guard = BlockingGuard.NONE;
 
     /** How the stream ended, or null while more entries may arrive. */
     private @Nullable End end;
@@ -72,6 +73,17 @@ public final class BufferedListener implements Listener {
         this.source = source;
     }
 
+    /** Sets the guard that a read must pass if it has to wait, and returns this listener. */
+    public BufferedListener guardedBy(BlockingGuard newGuard) {
+        lock.lock();
+        try {
+            guard = newGuard;
+        } finally {
+            lock.unlock();
+        }
+        return this;
+    }
+
     public void grantInitialCredit() {
         source.credit(options.bufferBytes());
     }
@@ -96,7 +108,7 @@ public final class BufferedListener implements Listener {
         } else if (cause instanceof CompactedException compacted) {
             fail(() -> new CompactedException(String.valueOf(compacted.getMessage()), compacted.snapshotIndex()));
         } else {
-            fail(() -> new ClosedException("The listener's member has stopped.", cause));
+            fail(() -> Failures.closed("The listener's member has stopped.", cause));
         }
     }
 
@@ -212,6 +224,7 @@ public final class BufferedListener implements Listener {
             }
             long leftNanos = timeoutNanos;
             while (buffer.isEmpty() && !closed && end == null && leftNanos > 0) {
+                guard.check();
                 leftNanos = changed.awaitNanos(leftNanos);
             }
             if (closed) {

@@ -14,6 +14,8 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.Failures;
+import dev.pando.internal.Interrupts;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
@@ -52,6 +54,7 @@ public final class LocalRecovery implements Recovery {
 
     /** Opens a member's data directory on this host and reads its whole log. */
     public static Recovery open(Path path) {
+        Interrupts.check("the data directory was opened");
         return open(new FileDisk(), new SecureRandom(), path, ProtocolLevel.HIGHEST);
     }
 
@@ -73,7 +76,7 @@ public final class LocalRecovery implements Recovery {
                 throw e;
             }
         } catch (IOException e) {
-            throw new InvalidDataException(e.getMessage() == null ? e.toString() : e.getMessage(), e);
+            throw new InvalidDataException(Failures.messageOf(e), e);
         }
     }
 
@@ -133,6 +136,7 @@ public final class LocalRecovery implements Recovery {
 
     @Override
     public Recovered run() {
+        Interrupts.check("the recovery began");
         try {
             Path aside = directory.copyAside(".before-recovery");
             ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
@@ -141,7 +145,8 @@ public final class LocalRecovery implements Recovery {
             return new Recovered(cluster, aside);
         } catch (IOException e) {
             throw new StorageFailedException(
-                    "The member's data could not be recovered: " + e.getMessage() + " Check the disk, then try again.",
+                    "The member's data could not be recovered: " + Failures.messageOf(e)
+                            + " Check the disk, then try again.",
                     e);
         }
     }
@@ -168,11 +173,15 @@ public final class LocalRecovery implements Recovery {
 
     @Override
     public void close() {
+        Interrupts.runUninterruptibly(this::closeFiles);
+    }
+
+    private void closeFiles() {
         try {
             directory.close();
         } catch (IOException e) {
             throw new StorageFailedException(
-                    "The files in " + directory.path() + " could not be closed: " + e.getMessage(), e);
+                    "The files in " + directory.path() + " could not be closed: " + Failures.messageOf(e), e);
         }
     }
 

@@ -8,9 +8,11 @@ import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.Commands;
 import dev.pando.runtime.node.ProxiedAppend;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,8 +56,13 @@ final class LocalClientSession implements ClientSession {
 
     @Override
     public CompletableFuture<Void> renew() {
-        return member.submit(new ProxiedAppend(session, opened, 0, 0, List.of()))
+        return member.submit(new ProxiedAppend(session, opened, 0, null, List.of()))
                 .thenApply(nothing -> null);
+    }
+
+    @Override
+    public CompletableFuture<Void> end() {
+        return member.submit(ProxiedAppend.closing(session, opened)).thenApply(nothing -> null);
     }
 
     @Override
@@ -65,7 +72,7 @@ final class LocalClientSession implements ClientSession {
             throw new IllegalArgumentException(
                     "An append in a session must have 1 to " + REMEMBERED + " payloads, not " + payloads.size() + ".");
         }
-        return member.submit(new ProxiedAppend(session, opened, firstNumber, 0, List.copyOf(payloads)))
+        return member.submit(new ProxiedAppend(session, opened, firstNumber, null, List.copyOf(payloads)))
                 .thenApply(
                         outcomes -> outcomes.stream().map(Appended.class::cast).toList());
     }
@@ -99,12 +106,14 @@ final class LocalClientSession implements ClientSession {
 
         @Override
         public R submit(C command) {
+            member.guard().check();
             return join(submitAsync(command));
         }
 
         /** Ignores the timeout argument: the session enforces its own timeout. */
         @Override
         public R submit(C command, Duration timeout) {
+            Objects.requireNonNull(timeout, "timeout");
             return submit(command);
         }
 
@@ -118,7 +127,7 @@ final class LocalClientSession implements ClientSession {
 
         @Override
         public CompletableFuture<R> submitAsync(C command) {
-            byte[] encoded = type().commands().encode(command);
+            byte[] encoded = Commands.encode(type(), command);
             EntryTooLargeException tooLarge = member.checkSize(encoded.length);
             if (tooLarge != null) {
                 return CompletableFuture.failedFuture(
@@ -127,8 +136,7 @@ final class LocalClientSession implements ClientSession {
             Function<List<Object>, R> result =
                     outcomes -> CommandOutcome.decode((byte[]) outcomes.get(0), type().results())
                             .get();
-            return member.submit(
-                            new ProxiedAppend(session, opened, next.getAndIncrement(), type().id(), List.of(encoded)))
+            return member.submit(new ProxiedAppend(session, opened, next.getAndIncrement(), type(), List.of(encoded)))
                     .thenApply(result);
         }
 

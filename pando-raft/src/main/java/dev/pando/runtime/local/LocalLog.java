@@ -15,13 +15,16 @@ import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.BufferedListener;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.append.PendingAppend;
 import dev.pando.runtime.append.PendingBytesLimiter;
 import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.append.PendingPayload;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.log.EntryPublisher;
 import dev.pando.runtime.node.NodeComponents;
@@ -48,6 +51,7 @@ public final class LocalLog implements Log {
     private final NodeComponents components;
     private final EntryDispatcher dispatcher;
     private final LogStore store;
+    private final MemberLoops loops;
     private final int maxEntryBytes;
     private final PendingBytesLimiter limiter;
     private final long appendTimeoutMs;
@@ -60,13 +64,14 @@ public final class LocalLog implements Log {
     /** The reason for closing. Written under the lock, before any call is rejected because of it. */
     private volatile @Nullable RaftException closed;
 
-    LocalLog(NodeContext node, NodeComponents components, LogStore store) {
+    LocalLog(NodeContext node, NodeComponents components, LogStore store, MemberLoops loops) {
+        this.loops = loops;
         this.node = node;
         this.components = components;
         this.dispatcher = components.dispatcher;
         this.store = store;
         this.maxEntryBytes = node.config().maxEntryBytes();
-        this.limiter = new PendingBytesLimiter(node.config().options().maxPendingBytes());
+        this.limiter = new PendingBytesLimiter(node.config().options().maxPendingBytes(), loops.guard);
         this.appendTimeoutMs = node.config().appendTimeoutMs();
     }
 
@@ -97,7 +102,7 @@ public final class LocalLog implements Log {
 
     @Override
     public Appended append(byte[] payload, Duration timeout) {
-        return appendAll(List.of(payload), timeout.toMillis()).get(0);
+        return appendAll(List.of(payload), Timeouts.toMillis(timeout)).get(0);
     }
 
     @Override
@@ -116,8 +121,9 @@ public final class LocalLog implements Log {
     }
 
     <R> R submit(PendingCommand<R> command, Duration timeout) {
+        loops.guard.check();
         check(command.payload());
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeout.toMillis());
+        long deadlineNanos = System.nanoTime() + Timeouts.toNanos(timeout);
         awaitCapacity(command.payload().length, deadlineNanos);
         enqueue(command);
         try {
@@ -142,6 +148,7 @@ public final class LocalLog implements Log {
     }
 
     private List<Appended> appendAll(List<byte[]> payloads, long timeoutMs) {
+        loops.guard.check();
         checkNoStateMachines();
         payloads.forEach(this::check);
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
@@ -162,7 +169,9 @@ public final class LocalLog implements Log {
             boolean anySent = appends.stream().anyMatch(append -> !append.withdraw());
             if (anySent && e instanceof RaftException raft && !raft.mayHaveTakenEffect()) {
                 throw new OutcomeUnknownException(
-                        "Some of the payloads were sent and may be committed, each at most once: " + e.getMessage(), e);
+                        "Some of the payloads were sent and may be committed, each at most once: "
+                                + Failures.messageOf(e),
+                        e);
             }
             throw e;
         }
@@ -256,7 +265,7 @@ public final class LocalLog implements Log {
         List<PendingAppend<?>> unsent = components.memberSession.batcher().close();
         dispatcher
                 .loop()
-                .execute(() -> compacting.forEach(done -> done.completeExceptionally(new ClosedException(
+                .execute(() -> compacting.forEach(done -> done.completeExceptionally(Failures.closed(
                         "The member stopped during log compaction. The previous snapshot may still be in effect."
                                 + " After a restart, check the snapshot's index and compact again if needed.",
                         reason))));
@@ -265,6 +274,7 @@ public final class LocalLog implements Log {
 
     @Override
     public void compact(long until, Iterable<byte[]> events) {
+        loops.snapshotsGuard.check();
         Futures.await(
                 compactAsync(until, events),
                 Long.MAX_VALUE,
@@ -280,9 +290,11 @@ public final class LocalLog implements Log {
         if (until < 1) {
             throw new IllegalArgumentException("The index to compact up to must be 1 or greater, not " + until + ".");
         }
-        Objects.requireNonNull(events);
+        if (Objects.requireNonNull(events, "events") instanceof List<byte[]> list) { // others may be single-use
+            list.forEach(event -> Objects.requireNonNull(event, "an element of events"));
+        }
         checkNoStateMachines();
-        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> done = loops.snapshotsGuard.newFuture();
         synchronized (lock) {
             RaftException reason = closed;
             if (reason != null) {
@@ -327,7 +339,7 @@ public final class LocalLog implements Log {
                             + fromIndex + " and " + bufferBytes + " bytes.");
         }
         FeedSource source = new FeedSource();
-        BufferedListener listener = new BufferedListener(bufferBytes, source);
+        BufferedListener listener = new BufferedListener(bufferBytes, source).guardedBy(loops.guard);
         source.feed = dispatcher.feed(fromIndex, Long.MAX_VALUE, new EntryDispatcher.Sink() {
             @Override
             public void accept(List<LogEntry> entries) {
@@ -345,6 +357,7 @@ public final class LocalLog implements Log {
 
     @Override
     public Flow.Publisher<Entry> publisher(long fromIndex, Executor executor) {
+        Objects.requireNonNull(executor, "executor");
         if (fromIndex < 1) {
             throw new IllegalArgumentException("The start index must be at least 1, not " + fromIndex + ".");
         }

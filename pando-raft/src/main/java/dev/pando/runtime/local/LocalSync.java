@@ -1,13 +1,15 @@
 package dev.pando.runtime.local;
 
-import dev.pando.ClosedException;
 import dev.pando.InterruptedOperationException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.Sync;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
@@ -31,6 +33,7 @@ public final class LocalSync implements Sync {
     private final NodeContext node;
     private final LeaderRequests requests;
     private final EventLoop callbacks;
+    private final BlockingGuard guard;
     private final long timeoutMs;
     private final Object lock = new Object();
 
@@ -46,11 +49,16 @@ public final class LocalSync implements Sync {
 
     private @Nullable RaftException closed;
 
-    LocalSync(NodeContext node, LeaderRequests requests, EventLoop callbacks) {
+    LocalSync(NodeContext node, LeaderRequests requests, EventLoop callbacks, BlockingGuard guard) {
+        this.guard = guard;
         this.node = node;
         this.requests = requests;
         this.callbacks = callbacks;
         this.timeoutMs = node.config().appendTimeoutMs();
+    }
+
+    BlockingGuard guard() {
+        return guard;
     }
 
     @Override
@@ -67,6 +75,7 @@ public final class LocalSync implements Sync {
 
     @Override
     public long barrier() {
+        guard.check();
         CompletableFuture<Long> barrier = barrierAsync();
         return Futures.await(
                 barrier,
@@ -91,11 +100,11 @@ public final class LocalSync implements Sync {
 
     /** @param leaseSuffices whether the leader may respond from its lease */
     CompletableFuture<Long> barrierAsync(boolean leaseSuffices) {
-        CompletableFuture<Long> barrier = new CompletableFuture<>();
+        CompletableFuture<Long> barrier = guard.newFuture();
         boolean isFirst;
         synchronized (lock) {
             if (closed != null) {
-                return CompletableFuture.failedFuture(new ClosedException("The member has stopped.", closed));
+                return CompletableFuture.failedFuture(Failures.closed("The member has stopped.", closed));
             }
             List<CompletableFuture<Long>> batch = queued.computeIfAbsent(leaseSuffices, kind -> new ArrayList<>());
             isFirst = batch.isEmpty();
@@ -154,10 +163,14 @@ public final class LocalSync implements Sync {
 
     @Override
     public void await(long index, Duration timeout) {
+        long limitMs = Timeouts.toMillis(timeout);
+        if (acked() < index) {
+            guard.check();
+        }
         CompletableFuture<Void> reached = awaitAsync(index);
         Futures.await(
                 reached,
-                timeout.toMillis(),
+                limitMs,
                 () -> {
                     reached.cancel(false);
                     return new NotDoneException("Index " + index
@@ -175,12 +188,12 @@ public final class LocalSync implements Sync {
     public CompletableFuture<Void> awaitAsync(long index) {
         synchronized (lock) {
             if (acked >= index) {
-                return CompletableFuture.completedFuture(null);
+                return guard.wrap(CompletableFuture.completedFuture(null));
             }
             if (closed != null) {
-                return CompletableFuture.failedFuture(new ClosedException("The member has stopped.", closed));
+                return CompletableFuture.failedFuture(Failures.closed("The member has stopped.", closed));
             }
-            CompletableFuture<Void> future = new CompletableFuture<>();
+            CompletableFuture<Void> future = guard.newFuture();
             awaiting.computeIfAbsent(index, i -> new ArrayList<>()).add(future);
             future.whenComplete((done, failure) -> forget(index, future));
             return future;
@@ -207,7 +220,7 @@ public final class LocalSync implements Sync {
 
     void close(RaftException reason) {
         List<CompletableFuture<?>> waiting = new ArrayList<>();
-        RaftException cause = new ClosedException("The member has stopped.", reason);
+        RaftException cause = Failures.closed("The member has stopped.", reason);
         synchronized (lock) {
             closed = cause;
             awaiting.values().forEach(waiting::addAll);

@@ -4,6 +4,7 @@ import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.message.Message;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.log.TailServer;
@@ -60,6 +61,7 @@ final class PacketRouter {
         clients.remove(connection);
         components.appends.connectionClosed(connection);
         tails.connectionClosed(connection);
+        queries.connectionClosed(connection);
     }
 
     /** Handles a packet from an inbound connection. */
@@ -112,6 +114,8 @@ final class PacketRouter {
         } else if (packet instanceof Packet.Registered registered) {
             components.registrations.update(sender, registered.machines());
             components.catalog.tick(); // the member's first command may follow at once
+        } else if (packet instanceof Packet.CloseSession close) {
+            components.appends.closeSession(connection, close);
         } else if (!(packet instanceof Packet.Refused)) { // a rejection here is for an abandoned snapshot fetch
             request(connection, packet);
         }
@@ -122,6 +126,8 @@ final class PacketRouter {
             components.appends.fromClient(connection, append);
         } else if (packet instanceof Packet.OpenSession open) {
             components.appends.openForClient(connection, open);
+        } else if (packet instanceof Packet.CloseSession close) {
+            components.appends.closeSession(connection, close);
         } else if (packet instanceof Packet.Tail tail) {
             tails.begin(connection, tail);
         } else if (packet instanceof Packet.TailCredit credit) {
@@ -175,8 +181,7 @@ final class PacketRouter {
                     ? new Packet.Left(request.requestId())
                     : new Packet.Refused(
                             request.requestId(),
-                            new Packet.Refusal(
-                                    Packet.Refusal.Code.INVALID, null, String.valueOf(failure.getMessage())));
+                            new Packet.Refusal(Packet.Refusal.Code.INVALID, null, Failures.messageOf(failure)));
             connection.send(node.group(), response);
         });
     }

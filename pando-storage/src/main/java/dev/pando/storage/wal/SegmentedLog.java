@@ -14,6 +14,7 @@ import dev.pando.storage.Scrub;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.internal.Failures;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.SegmentHeader;
@@ -32,6 +33,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +104,14 @@ public final class SegmentedLog implements LogStore {
      */
     public static SegmentedLog open(Disk disk, Path directory, long group, LogOptions options, boolean mustExist)
             throws IOException {
-        return new LogOpener(new LogDirectory(disk, directory, group, options)).open(mustExist);
+        return open(disk, directory, group, options, mustExist, store -> {});
+    }
+
+    /** Like the method above, with a check that may read the log and reject it by throwing. */
+    public static SegmentedLog open(
+            Disk disk, Path directory, long group, LogOptions options, boolean mustExist, Consumer<LogStore> check)
+            throws IOException {
+        return new LogOpener(new LogDirectory(disk, directory, group, options), check).open(mustExist);
     }
 
     private static List<StoredLog.ConfigurationAt> decode(Map<Long, LogEntry> entries) throws StorageException {
@@ -111,7 +120,7 @@ public final class SegmentedLog implements LogStore {
             try {
                 decoded.add(new StoredLog.ConfigurationAt(entry.index(), Configuration.decode(entry.payload())));
             } catch (IllegalArgumentException e) {
-                throw new StorageException("Entry " + entry.index() + " cannot be read: " + e.getMessage(), e);
+                throw new StorageException("Entry " + entry.index() + " cannot be read: " + Failures.messageOf(e), e);
             }
         }
         return decoded;
@@ -182,7 +191,8 @@ public final class SegmentedLog implements LogStore {
     private void checkUsable() throws StorageException {
         IOException first = failure;
         if (first != null) {
-            throw new StorageException("The log is unusable after an earlier failure: " + first.getMessage(), first);
+            throw new StorageException(
+                    "The log is unusable after an earlier failure: " + Failures.messageOf(first), first);
         }
         if (closed) {
             throw new StorageException("The log is closed.");

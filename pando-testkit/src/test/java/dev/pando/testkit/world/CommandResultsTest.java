@@ -7,12 +7,18 @@ import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.Raft;
 import dev.pando.StateMachine;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.internal.CommandOutcome;
+import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
+import dev.pando.transport.testing.MemoryOptions;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What members say to clients of their commands. */
@@ -119,19 +125,74 @@ final class CommandResultsTest {
     }
 
     @Test
-    void whereMachinesHaveStoppedNothingMoreIsTaken() {
+    void resultsWaitForAFullSendQueue() {
+        SimulatedCluster slow = SimulatedCluster.of(
+                1,
+                1,
+                Raft.options().machine(TYPE, Filler::new),
+                MemoryOptions.defaults().withSendQueueBytes(4 << 20).withDelays(100_000_000, 100_000_000));
+        List<ThreadlessClient> clients = new ArrayList<>();
+        slow.machine()
+                .startClient((loop, transport) -> clients.add(new ThreadlessClient(
+                        loop,
+                        transport,
+                        new SeededRandom(1),
+                        List.of(slow.leader().address()))));
+        List<CompletableFuture<Integer>> results = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            results.add(clients.get(0).submit(TYPE, 1_500_000L).thenApply(bytes -> (int) bytes[bytes.length - 1]));
+        }
+
+        assertThat(results.stream().map(slow::await).toList())
+                .isEqualTo(IntStream.rangeClosed(1, 20).boxed().toList());
+    }
+
+    @Test
+    void aClientWithABacklogOfResultsGetsNoCommandAdmitted() {
+        Packet.Append large = commands(open(), 1, 3_000_000L, 3_000_000L);
+        Machine own = cluster.machine();
+        Machine member = cluster.leader();
+        cluster.network().delays(member.host(), own.host(), 200_000_000, 200_000_000);
+        Asker asker = Asker.asks(own, member, large);
+        cluster.runFor(300);
+
+        asker.send(commands(large.opened(), 3, 1L));
+        cluster.runFor(2_000);
+
+        assertThat(asker.answers())
+                .extracting(answer -> answer instanceof Packet.AppendRefused refused
+                        ? refused.refusal().code() + " " + refused.firstSequence()
+                        : "result " + ((Packet.CommandResults) answer).firstSequence())
+                .containsExactly("result 1", "BUSY 3", "result 2");
+    }
+
+    @Test
+    void aHaltIsTheOutcomeOfEachCommandFromTheFailedOneOn() {
         long opened = open();
-        List<Packet> answers = ask(follower(), commands(opened, 1, 1L, FAILS, 1L));
-        assertThat(answers).hasSize(2);
-        assertThat(outcomes(answers.subList(0, 1))).containsExactly(new byte[] {0, 1});
-        assertThat(answers.get(1)).isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> {
+        List<byte[]> outcomes = outcomes(ask(follower(), commands(opened, 1, 1L, FAILS, 1L)));
+        assertThat(outcomes).hasSize(3).first().isEqualTo(new byte[] {0, 1});
+        assertThat(outcomes.subList(1, 3)).allSatisfy(outcome -> assertThat(CommandOutcome.haltIn(outcome))
+                .hasMessageContainingAll("machine filler", "It can't."));
+    }
+
+    @Test
+    void aClientAtLevelOneGetsAHaltAsARejectionAndABadCommandAsRejected() {
+        long opened = open();
+        Packet.Append append = commands(opened, 1, 1L, 1L, FAILS, 1L);
+        append.payloads().set(1, new byte[3]);
+        Hello old = new Hello(1, 1, SimulatedCluster.member(follower()).status().cluster(), null, null, 0, 0, 0);
+        ask(cluster.leader(), append);
+        Asker asker = Asker.asks(cluster.machine(), old, follower(), append);
+        cluster.runFor(1_000);
+
+        List<Packet> results = asker.answers().stream()
+                .filter(Packet.CommandResults.class::isInstance)
+                .toList();
+        assertThat(outcomes(results)).extracting(outcome -> outcome[0]).containsExactly((byte) 0, (byte) 1);
+        assertThat(asker.answers()).last().isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> {
             assertThat(refused.refusal().code()).isEqualTo(Packet.Refusal.Code.HALTED);
             assertThat(refused.refusal().detail()).contains("machine filler", "It can't.");
         });
-        long last = SimulatedCluster.member(cluster.leader()).status().commitIndex();
-        assertThat(ask(follower(), commands(opened, 4, 1L))).singleElement().isInstanceOf(Packet.AppendRefused.class);
-        assertThat(SimulatedCluster.member(cluster.leader()).status().commitIndex())
-                .isEqualTo(last);
     }
 
     @Test

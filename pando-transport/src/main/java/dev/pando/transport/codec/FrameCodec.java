@@ -35,9 +35,11 @@ public final class FrameCodec {
     private static final List<FrameType<?>> TYPES = Stream.of(
                     RaftFrames.TYPES,
                     AppendFrames.TYPES,
+                    SessionFrames.TYPES,
                     MembershipFrames.TYPES,
                     StatusFrames.TYPES,
                     TailFrames.TYPES,
+                    QueryFrames.TYPES,
                     StoredFrames.TYPES,
                     SnapshotFrames.TYPES,
                     MachineFrames.TYPES)

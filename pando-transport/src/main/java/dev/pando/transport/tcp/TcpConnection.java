@@ -7,6 +7,7 @@ import dev.pando.transport.Packet;
 import dev.pando.transport.codec.FrameCodec;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.WireFormatException;
+import dev.pando.transport.internal.Failures;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,6 +54,7 @@ final class TcpConnection implements Connection {
     private final TransportContext context;
     private final String remoteAddress;
     private final SendQueue queue;
+    private final TransferProgress progress;
     private final ReentrantLock lock = new ReentrantLock();
 
     /** Changed only under the lock. */
@@ -69,6 +71,7 @@ final class TcpConnection implements Connection {
         this.context = context;
         this.remoteAddress = remoteAddress;
         this.queue = new SendQueue(context.options().sendQueueBytes());
+        this.progress = new TransferProgress(context.options().keepaliveInterval(), System.nanoTime());
     }
 
     /**
@@ -100,7 +103,7 @@ final class TcpConnection implements Connection {
      */
     void open(Socket attached, @Nullable TlsStreams tls, FrameInput in, int maxFrameBytes) throws IOException {
         SocketChannel channel = attached.getChannel();
-        ChannelStreams streams = channel == null ? null : new ChannelStreams(channel);
+        ChannelStreams streams = channel == null ? null : new ChannelStreams(channel, progress::advance);
         InputStream input = streams == null ? attached.getInputStream() : streams.input();
         OutputStream output = streams == null ? attached.getOutputStream() : streams.output();
 
@@ -110,6 +113,10 @@ final class TcpConnection implements Connection {
             output = tls.output();
         }
         in.switchTo(input, READ_BUFFER_BYTES);
+        in.onSlowFrame(() -> {
+            progress.advance();
+            queue.offerKeepalive(); // reports the progress to the sender
+        });
         ConnectionWriter writer = new ConnectionWriter(queue, output);
         Duration interval = context.options().keepaliveInterval().dividedBy(2);
         TransportTimer.Task livenessCheck = context.timer().every(interval, this::checkLiveness);
@@ -142,7 +149,9 @@ final class TcpConnection implements Connection {
                 context.traffic().received(FrameCodec.LENGTH_BYTES + frame.length);
                 FrameCodec.Frame decoded = FrameCodec.decode(frame);
                 Packet packet = decoded.packet();
-                if (packet != null && state == State.OPEN) {
+                if (packet == null) {
+                    progress.onKeepalive(System.nanoTime());
+                } else if (state == State.OPEN) {
                     handler.received(this, decoded.group(), packet);
                 }
             }
@@ -212,8 +221,8 @@ final class TcpConnection implements Connection {
     /** Ends the connection because the network or the peer broke it. */
     void lost(IOException e) {
         String detail = e instanceof EOFException
-                ? remoteAddress + ": " + e.getMessage()
-                : "The connection to " + remoteAddress + " broke: " + e.getMessage() + ".";
+                ? remoteAddress + ": " + Failures.messageOf(e)
+                : "The connection to " + remoteAddress + " broke: " + Failures.messageOf(e) + ".";
         end(CloseReason.Kind.LOST, detail);
     }
 
@@ -314,6 +323,11 @@ final class TcpConnection implements Connection {
     @Override
     public long queuedBytes() {
         return queue.queuedBytes();
+    }
+
+    @Override
+    public long transferProgress() {
+        return progress.count();
     }
 
     @Override
