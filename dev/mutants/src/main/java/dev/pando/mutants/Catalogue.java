@@ -16,6 +16,7 @@ final class Catalogue {
                     StorageMutants.ALL,
                     SnapshotMutants.ALL,
                     MachineMutants.ALL,
+                    ContainmentMutants.ALL,
                     RuntimeMutants.ALL,
                     FsyncMutants.ALL,
                     JointQuorumMutants.ALL,
