@@ -48,6 +48,7 @@ final class SimulationTest {
             SimulationOptions options = SimulationOptions.DEFAULT
                     .members(3, 5)
                     .faultTime(Duration.ofSeconds(10))
+                    .logUse(FaultKind.MISTAKES.contains(kind) ? LogUse.MACHINES : LogUse.ANY)
                     .faults(EnumSet.of(kind));
             int came = 0;
             for (long seed = 1; seed <= 5 && came == 0; seed++) {
@@ -58,6 +59,31 @@ final class SimulationTest {
             }
             assertThat(came).as("%s", kind).isPositive();
         }
+    }
+
+    @Test
+    void mistakesAreContainedAndReplayExactly() {
+        SimulationOptions options =
+                SHORT.logUse(LogUse.MACHINES).operationsPerSecond(50).faults(FaultKind.MISTAKES);
+        Set<String> injected = new TreeSet<>();
+        Set<String> reached = new TreeSet<>();
+        for (long seed = 1; seed <= 6; seed++) {
+            SimulationResult result = Simulation.run(options, seed);
+            assertThat(result.violation()).as("seed %s", seed).isNull();
+            injected.addAll(result.faults().keySet());
+            reached.addAll(result.reached().keySet());
+        }
+        assertThat(injected.stream().map(FaultKind::valueOf)).containsExactlyInAnyOrderElementsOf(FaultKind.MISTAKES);
+        assertThat(reached)
+                .contains(
+                        "BAD_COMMAND_REJECTED",
+                        "SERVED_BESIDE_HALT",
+                        "MISMATCHED_RESUME_REJECTED",
+                        "MISMATCHED_JOIN_REJECTED",
+                        "UNUSED_MACHINE_WITHDRAWN",
+                        "SNAPSHOT_THREW",
+                        "DEADLINE_FIRED_WITHOUT_COMMAND");
+        assertThat(Simulation.run(options, 1)).isEqualTo(Simulation.run(options, 1));
     }
 
     @Test

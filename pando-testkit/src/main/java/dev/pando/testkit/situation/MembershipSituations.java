@@ -41,7 +41,7 @@ final class MembershipSituations implements Observer {
         reached.reachedIf(before == 1 && after == 2, Situation.GREW_FROM_ONE_TO_TWO);
         reached.reachedIf(before == 2 && after == 1, Situation.SHRANK_FROM_TWO_TO_ONE);
         reached.reachedIf(last.contains(member.id()) && !now.contains(member.id()), Situation.LEADER_REMOVED_ITSELF);
-        reached.reachedIf(now.level() > last.level(), Situation.LEVEL_RAISED);
+        reached.reachedIf(entry.index() > 1 && now.level() > last.level(), Situation.LEVEL_RAISED);
         severalChange(now, entry.term(), member.id());
         for (Server learner : now.learners()) {
             learnerSince.putIfAbsent(learner.id(), entry.term());

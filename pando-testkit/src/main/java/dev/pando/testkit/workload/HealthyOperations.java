@@ -43,13 +43,18 @@ final class HealthyOperations {
         Throwable cause = causeOf(failure);
         String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
         boolean isCausedByMistake = cause instanceof MachineHaltedException halted
-                ? !isPoison(type.id(), halted.index())
+                ? !isOwnHalt(type, halted.index())
                 : (cause instanceof NotDoneException && message.contains("state machine"))
                         || (message.contains("session") && !mayLoseSession(host));
         if (isCausedByMistake) {
             onViolation.accept(
                     new Violation(NAME, "a sound operation on " + type + " failed on " + host + ": " + cause, cause));
         }
+    }
+
+    /** Protocol level 1 reports a halt to a client without its index. */
+    private boolean isOwnHalt(MachineType<?, ?> type, long index) {
+        return index == 0 ? !type.equals(TallyMachine.HEALTHY) : isPoison(type.id(), index);
     }
 
     /** Returns whether a fault explains the end of the session of a host's member or client. */

@@ -256,7 +256,10 @@ public final class Mistakes {
                 STEP_NANOS,
                 "a poison command to halt its state machine on all members");
         for (Caller caller : callers()) {
-            calls.count(caller, TallyMachine.FRAGILE);
+            // Protocol level 1 cannot report one command as halted, so a client's later commands would wait for it.
+            if (caller.member() != null || expected.hasCatalog()) {
+                calls.count(caller, TallyMachine.FRAGILE);
+            }
             calls.count(caller, TallyMachine.HEALTHY);
             calls.read(caller);
         }

@@ -32,6 +32,19 @@ final class PlanGeneratorTest {
         assertThat(seedsWithMachines(DEFAULT.logUse(LogUse.RAW))).isZero();
     }
 
+    @Test
+    void mistakesAreAddedToTheOtherFaultsWithoutChangingThem() {
+        SimulationOptions without = DEFAULT.faults(EnumSet.complementOf(EnumSet.copyOf(FaultKind.MISTAKES)));
+        assertThat(kinds(DEFAULT).stream().filter(kind -> !FaultKind.MISTAKES.contains(kind)))
+                .containsExactlyElementsOf(kinds(without));
+    }
+
+    @Test
+    void aRawLogGetsOnlyTheMistakesThatNeedNoStateMachines() {
+        assertThat(EnumSet.copyOf(kinds(DEFAULT.logUse(LogUse.RAW).faults(FaultKind.MISTAKES))))
+                .containsExactly(FaultKind.MISMATCHED_RESUME, FaultKind.MISMATCHED_JOIN);
+    }
+
     private static long seedsWithMachines(SimulationOptions options) {
         return LongStream.rangeClosed(1, 300)
                 .filter(seed -> PlanGenerator.generate(options, seed).workload().hasMachines())
@@ -40,6 +53,7 @@ final class PlanGeneratorTest {
 
     private static double shareOfTheMembership(SimulationOptions options) {
         return kinds(options).stream()
+                .filter(kind -> !FaultKind.MISTAKES.contains(kind))
                 .mapToInt(kind -> FaultKind.MEMBERSHIP.contains(kind) ? 1 : 0)
                 .average()
                 .orElseThrow();

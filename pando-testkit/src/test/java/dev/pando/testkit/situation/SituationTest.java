@@ -17,7 +17,17 @@ final class SituationTest {
         assertThat(outOfReach(LogUse.ANY)).isEmpty();
         assertThat(outOfReach(LogUse.MACHINES)).isEqualTo(EnumSet.of(Situation.LISTENER_FELL_BEHIND));
         assertThat(outOfReach(LogUse.RAW))
-                .isEqualTo(EnumSet.of(Situation.MACHINES_HALTED, Situation.COMMAND_SKIPPED, Situation.READ_BY_LEASE));
+                .isEqualTo(EnumSet.of(
+                        Situation.MACHINES_HALTED,
+                        Situation.COMMAND_SKIPPED,
+                        Situation.READ_BY_LEASE,
+                        Situation.BAD_COMMAND_REJECTED,
+                        Situation.SERVED_BESIDE_HALT,
+                        Situation.MACHINE_RETIRED,
+                        Situation.UNUSED_MACHINE_WITHDRAWN,
+                        Situation.SNAPSHOT_THREW,
+                        Situation.DEADLINE_FIRED_WITHOUT_COMMAND,
+                        Situation.DEADLINE_FIRED_BY_ANOTHER_LEADER));
     }
 
     private static Set<Situation> outOfReach(LogUse use) {

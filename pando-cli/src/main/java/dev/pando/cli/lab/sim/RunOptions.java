@@ -31,6 +31,7 @@ import picocli.CommandLine.TypeConversionException;
 final class RunOptions {
     private static final String ALL = "all";
     private static final String MEMBERSHIP = "membership";
+    private static final String MISTAKES = "mistakes";
     private static final BigDecimal MAX_SECONDS = BigDecimal.valueOf(86_400);
 
     @Spec(Spec.Target.MIXEE)
@@ -65,8 +66,8 @@ final class RunOptions {
             split = ",",
             paramLabel = "KIND",
             description = "Fault kinds to inject: comma-separated names, all or none. The name membership selects all"
-                    + " kinds that add, remove or move members. An unknown name prints the valid ones. Default:"
-                    + " all.")
+                    + " kinds that add, remove or move members, and mistakes selects the errors of applications and"
+                    + " operators. An unknown name prints the valid ones. Default: all.")
     private List<String> faults = List.of(ALL);
 
     @Option(names = "--without", split = ",", paramLabel = "KIND", description = "Fault kinds to exclude.")
@@ -159,15 +160,17 @@ final class RunOptions {
     }
 
     private Set<FaultKind> kindsNamed(String option, String name) {
-        return name.equals(MEMBERSHIP)
-                ? FaultKind.MEMBERSHIP
-                : Set.of(FaultNames.kind(name).orElseThrow(() -> unknown(option, name)));
+        return switch (name) {
+            case MEMBERSHIP -> FaultKind.MEMBERSHIP;
+            case MISTAKES -> FaultKind.MISTAKES;
+            default -> Set.of(FaultNames.kind(name).orElseThrow(() -> unknown(option, name)));
+        };
     }
 
     private CommandLine.ParameterException unknown(String option, String name) {
         String known = Arrays.stream(FaultKind.values()).map(FaultNames::of).collect(Collectors.joining(", "));
         return usageError(option + ": unknown fault '" + name + "'; expected one of: " + known + ", or " + MEMBERSHIP
-                + " for all membership faults (all and none cannot be combined with other names)");
+                + " or " + MISTAKES + " for a group of faults (all and none cannot be combined with other names)");
     }
 
     private @Nullable SortedSet<Integer> faultNumbers() {

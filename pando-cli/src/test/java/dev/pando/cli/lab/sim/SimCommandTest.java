@@ -322,8 +322,10 @@ final class SimCommandTest {
         assertRefused("--faults crash,none", "unknown fault 'none'");
         assertRefused("--without CRASH", "--without: unknown fault 'CRASH'; expected one of: ");
         assertThat(cli.err())
-                .contains(
-                        ", wipe, transfer, remove, remove-dead, reconfigure, replace, move, crash-in-install, or membership for all membership faults (all and none cannot be combined with other names)");
+                .contains(", wipe, transfer, remove, remove-dead, reconfigure, replace, move, crash-in-install,"
+                        + " bad-command, poison-command, mismatched-resume, mismatched-join, unused-machine,"
+                        + " throwing-snapshot, idle-deadline, or membership or mistakes for a group of faults"
+                        + " (all and none cannot be combined with other names)");
     }
 
     private void assertRefused(String arguments, String because) {
