@@ -65,24 +65,23 @@ final class SimulationTest {
     void mistakesAreContainedAndReplayExactly() {
         SimulationOptions options =
                 SHORT.logUse(LogUse.MACHINES).operationsPerSecond(50).faults(FaultKind.MISTAKES);
-        Set<String> injected = new TreeSet<>();
-        Set<String> reached = new TreeSet<>();
-        for (long seed = 1; seed <= 6; seed++) {
+        Set<String> missing = new TreeSet<>(List.of(
+                "BAD_COMMAND_REJECTED",
+                "SERVED_BESIDE_HALT",
+                "MACHINE_RETIRED",
+                "MISMATCHED_RESUME_REJECTED",
+                "MISMATCHED_JOIN_REJECTED",
+                "UNUSED_MACHINE_WITHDRAWN",
+                "SNAPSHOT_THREW",
+                "DEADLINE_FIRED_WITHOUT_COMMAND"));
+        FaultKind.MISTAKES.forEach(kind -> missing.add(kind.name()));
+        for (long seed = 1; seed <= 30 && !missing.isEmpty(); seed++) {
             SimulationResult result = Simulation.run(options, seed);
             assertThat(result.violation()).as("seed %s", seed).isNull();
-            injected.addAll(result.faults().keySet());
-            reached.addAll(result.reached().keySet());
+            missing.removeAll(result.faults().keySet());
+            missing.removeAll(result.reached().keySet());
         }
-        assertThat(injected.stream().map(FaultKind::valueOf)).containsExactlyInAnyOrderElementsOf(FaultKind.MISTAKES);
-        assertThat(reached)
-                .contains(
-                        "BAD_COMMAND_REJECTED",
-                        "SERVED_BESIDE_HALT",
-                        "MISMATCHED_RESUME_REJECTED",
-                        "MISMATCHED_JOIN_REJECTED",
-                        "UNUSED_MACHINE_WITHDRAWN",
-                        "SNAPSHOT_THREW",
-                        "DEADLINE_FIRED_WITHOUT_COMMAND");
+        assertThat(missing).as("faults and situations that never occurred").isEmpty();
         assertThat(Simulation.run(options, 1)).isEqualTo(Simulation.run(options, 1));
     }
 
