@@ -48,6 +48,7 @@ final class SimulationTest {
             SimulationOptions options = SimulationOptions.DEFAULT
                     .members(3, 5)
                     .faultTime(Duration.ofSeconds(10))
+                    .logUse(FaultKind.MISTAKES.contains(kind) ? LogUse.MACHINES : LogUse.ANY)
                     .faults(EnumSet.of(kind));
             int came = 0;
             for (long seed = 1; seed <= 5 && came == 0; seed++) {
@@ -58,6 +59,30 @@ final class SimulationTest {
             }
             assertThat(came).as("%s", kind).isPositive();
         }
+    }
+
+    @Test
+    void mistakesAreContainedAndReplayExactly() {
+        SimulationOptions options =
+                SHORT.logUse(LogUse.MACHINES).operationsPerSecond(50).faults(FaultKind.MISTAKES);
+        Set<String> missing = new TreeSet<>(List.of(
+                "BAD_COMMAND_REJECTED",
+                "SERVED_BESIDE_HALT",
+                "MACHINE_RETIRED",
+                "MISMATCHED_RESUME_REJECTED",
+                "MISMATCHED_JOIN_REJECTED",
+                "UNUSED_MACHINE_WITHDRAWN",
+                "SNAPSHOT_THREW",
+                "DEADLINE_FIRED_WITHOUT_COMMAND"));
+        FaultKind.MISTAKES.forEach(kind -> missing.add(kind.name()));
+        for (long seed = 1; seed <= 30 && !missing.isEmpty(); seed++) {
+            SimulationResult result = Simulation.run(options, seed);
+            assertThat(result.violation()).as("seed %s", seed).isNull();
+            missing.removeAll(result.faults().keySet());
+            missing.removeAll(result.reached().keySet());
+        }
+        assertThat(missing).as("faults and situations that never occurred").isEmpty();
+        assertThat(Simulation.run(options, 1)).isEqualTo(Simulation.run(options, 1));
     }
 
     @Test
