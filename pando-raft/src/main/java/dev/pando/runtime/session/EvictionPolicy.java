@@ -6,48 +6,48 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the client session that a leader closes to make space for a new one, from protocol level 2 on. The choice is
- * written to the log, so members need not agree on the policy. In order of preference:
+ * written to the log, so members need not agree on the policy.
  *
- * <ol>
- *   <li>a session that has been idle for half its time to live, which a live client would have renewed;
- *   <li>a session that was never used;
- *   <li>a session that has not been renewed since its last append.
- * </ol>
+ * <p>A session is <em>overdue</em> once it has been idle for half its time to live, which a live client does not allow.
+ * Until then it is protected if it is <em>kept alive</em> (its latest entry is a renewal), or is among the 1,024 most
+ * recently active, which may have requests in flight. The victim is the least recently active unprotected session. If
+ * that one is not overdue, the oldest unprotected session that was never used goes first. This guarantees:
  *
- * <p>Within each group the youngest session goes first, so a flood of short-lived clients evicts its own sessions. The
- * last two groups exclude the most recently used sessions, which may have requests in flight.
+ * <ul>
+ *   <li>A session that is kept alive and not overdue is never evicted.
+ *   <li>A session that was used or renewed is evicted only if all less recently active sessions are protected. Unless
+ *       it is overdue, it lasts at least as long as under plain LRU with one place less per older kept-alive session.
+ *   <li>A flood of unused sessions evicts its own, once it has 1,024 places. A flood of used ones evicts in LRU order.
+ *   <li>A new session is rejected only if all are protected, so at least 3,072 are kept alive.
+ * </ul>
  */
 public final class EvictionPolicy {
     private static final int PROTECTED_RECENT = SessionTable.MAX_CLIENT_SESSIONS / 4;
-
-    private enum Liveness {
-        OVERDUE,
-        UNUSED,
-        QUIET,
-        LIVE
-    }
+    private static final Comparator<Session> BY_ACTIVITY = Comparator.comparingLong(Session::lastIndex);
 
     private EvictionPolicy() {}
 
-    /** Returns the session to close in a full table, or null if all are live. */
+    /** Returns the session to close in a full table, or null if all are protected. */
     public static @Nullable Session victim(SessionTable table, long timeMs) {
         List<Session> clients = table.clients();
         long[] lastIndexes =
                 clients.stream().mapToLong(Session::lastIndex).sorted().toArray();
         long recentIndex = lastIndexes[lastIndexes.length - PROTECTED_RECENT];
-        return clients.stream()
-                .min(Comparator.comparing((Session session) -> liveness(session, recentIndex, timeMs))
-                        .thenComparingLong(session -> -session.openedIndex()))
-                .filter(session -> liveness(session, recentIndex, timeMs) != Liveness.LIVE)
-                .orElse(null);
+        List<Session> unprotected = clients.stream()
+                .filter(session ->
+                        isOverdue(session, timeMs) || (session.lastIndex() < recentIndex && !session.isRenewed()))
+                .toList();
+        Session oldest = unprotected.stream().min(BY_ACTIVITY).orElse(null);
+        if (oldest == null || isOverdue(oldest, timeMs)) {
+            return oldest;
+        }
+        return unprotected.stream()
+                .filter(session -> session.lastIndex() == session.openedIndex())
+                .min(BY_ACTIVITY)
+                .orElse(oldest);
     }
 
-    private static Liveness liveness(Session session, long recentIndex, long timeMs) {
-        if (timeMs - session.lastTimeMs() >= session.ttlMs() / 2) {
-            return Liveness.OVERDUE;
-        } else if (session.lastIndex() >= recentIndex || session.isRenewed()) {
-            return Liveness.LIVE;
-        }
-        return session.lastSequence() == 0 ? Liveness.UNUSED : Liveness.QUIET;
+    private static boolean isOverdue(Session session, long timeMs) {
+        return timeMs - session.lastTimeMs() >= session.ttlMs() / 2;
     }
 }

@@ -7,6 +7,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,16 @@ final class EvictionPolicyTest {
         }
     }
 
+    /** Opens sessions in a full table, as a leader does. */
+    private void flood(long first, int count, LongConsumer afterOpening) {
+        for (long session = first; session < first + count; session++) {
+            apply(SessionTable.closing(
+                    Objects.requireNonNull(EvictionPolicy.victim(table, timeMs)).id()));
+            apply(SessionTable.opening(session, null, TTL_MS));
+            afterOpening.accept(session);
+        }
+    }
+
     /** Returns the victim's id, or 0 for none. A table restored from a snapshot has the same victim. */
     private long victim() {
         Session victim = EvictionPolicy.victim(SessionTable.of(table.copy().sorted()), timeMs);
@@ -40,9 +51,38 @@ final class EvictionPolicyTest {
     }
 
     @Test
-    void aFloodEvictsItsOwnYoungestSessionThatIsNotRecent() {
+    void aUsedSessionOutlivesAllOlderAbandonedOnes() {
         fill(this::use);
-        assertThat(victim()).isEqualTo(3072);
+        flood(5000, 1, this::use);
+        flood(6000, 4095, this::use);
+        assertThat(table.get(5000)).isNotNull();
+        assertThat(victim()).isEqualTo(5000);
+    }
+
+    @Test
+    void aFloodOfUsedSessionsSparesOneThatIsKeptAlive() {
+        fill(session -> {
+            use(session);
+            if (session == 1) {
+                apply(SessionTable.renewal(1));
+            }
+        });
+        assertThat(victim()).isEqualTo(2);
+    }
+
+    @Test
+    void anOverdueSessionDoesNotGoBeforeAnOlderOne() {
+        apply(SessionTable.opening(9000, null, 10 * TTL_MS));
+        use(9000);
+        fill(this::use);
+        timeMs = TTL_MS / 2;
+        assertThat(victim()).isEqualTo(9000);
+    }
+
+    @Test
+    void theOldestUnusedSessionGoesFirst() {
+        fill(session -> {});
+        assertThat(victim()).isEqualTo(1);
     }
 
     @Test
