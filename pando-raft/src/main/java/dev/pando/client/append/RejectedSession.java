@@ -5,7 +5,9 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.internal.InflightWindow;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,12 @@ final class RejectedSession {
     private static final long NONE = Long.MAX_VALUE;
 
     private final InflightWindow<ClientAppend> window;
+
+    /** For each packet that was not rejected, by its first sequence number: the sequence number after its last. */
+    private final TreeMap<Long, List<Long>> packetEnds = new TreeMap<>();
+
+    /** A leader that rejected the rest of a packet had the payloads before this sequence number in its log. */
+    private long acceptedEnd;
 
     /** The sequence number of the first payload that was rejected as invalid. */
     private long offender = NONE;
@@ -36,6 +44,9 @@ final class RejectedSession {
     /** Counts a transmission of each of the packet's payloads. */
     void sent(Packet.Append packet) {
         long first = packet.firstSequence();
+        packetEnds
+                .computeIfAbsent(first, unused -> new ArrayList<>(1))
+                .add(first + packet.payloads().size());
         for (int i = 0; i < packet.payloads().size(); i++) {
             ClientAppend append = window.get(first + i);
             if (append != null) {
@@ -49,9 +60,7 @@ final class RejectedSession {
         // The leader may have accepted the packet's payloads before the one that it expects.
         long sequence = Math.max(refused.firstSequence(), refused.expected());
         ClientAppend append = window.get(sequence);
-        if (append != null && refused.firstSequence() != 0) {
-            append.transmissionRejected();
-        }
+        uncount(refused.firstSequence(), sequence);
         Packet.Refusal refusal = refused.refusal();
         if (refusal.code() == Packet.Refusal.Code.NO_SESSION) {
             loss = refusal.detail();
@@ -63,8 +72,41 @@ final class RejectedSession {
         }
     }
 
+    /**
+     * Uncounts a transmission of a packet's payloads from the rejected one on. A rejection does not say which of several
+     * packets with the same start it concerns, so it counts for the shortest that contains the rejected payload. That
+     * may leave a longer one for a later rejection, which therefore must not uncount payloads known to be accepted.
+     */
+    private void uncount(long first, long rejected) {
+        List<Long> ends = packetEnds.get(first);
+        if (ends == null) {
+            return; // the rejection concerns no payloads, or only acknowledged ones
+        }
+        if (rejected > first) {
+            acceptedEnd = Math.max(acceptedEnd, rejected);
+        }
+        Long end = ends.stream().filter(e -> e > rejected).min(Long::compare).orElse(null);
+        if (end == null) {
+            return;
+        }
+        ends.remove(end);
+        if (ends.isEmpty()) {
+            packetEnds.remove(first);
+        }
+        for (long sequence = Math.max(rejected, acceptedEnd); sequence < end; sequence++) {
+            ClientAppend append = window.get(sequence);
+            if (append != null) {
+                append.transmissionRejected();
+            }
+        }
+    }
+
     /** Records acknowledgements. Another leader may have accepted the offender, and then the session continues. */
     void acknowledged() {
+        // Packets with the same start are forgotten together, or a short one's rejection would count for a long one.
+        while (!packetEnds.isEmpty() && Collections.max(packetEnds.firstEntry().getValue()) <= window.first()) {
+            packetEnds.pollFirstEntry();
+        }
         if (offender != NONE && window.get(offender) == null) {
             offender = NONE;
             window.sendOnlyBefore(loss == null ? NONE : 0);
@@ -106,6 +148,8 @@ final class RejectedSession {
                 innocent.add(append);
             }
         }
+        packetEnds.clear();
+        acceptedEnd = 0;
         offender = NONE;
         loss = null;
         return innocent;
