@@ -65,6 +65,10 @@ public interface ClientSession {
      * {@link #append}, with {@link CommandRejectedException}, or with {@link MachineHaltedException} if the state
      * machine has halted on this member. Reads use no sequence number and are served by the member as usual.
      *
+     * <p>A command that is too large uses no sequence number. One that the codec cannot decode fails with
+     * {@link NotDoneException}: it uses its number from protocol level 2 on, where the log records the rejection, and
+     * none at level 1. In each case the handle numbers its next command accordingly.
+     *
      * @throws IllegalArgumentException if the state machine was not registered
      */
     <C, R> Machine<C, R> machine(MachineType<C, R> type, long firstNumber);

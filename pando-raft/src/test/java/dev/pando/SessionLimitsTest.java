@@ -7,10 +7,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limits on client sessions and command results, with real members and sockets. */
 @Timeout(120)
@@ -121,6 +124,34 @@ final class SessionLimitsTest {
             assertThatThrownBy(() -> client.machine(ZEROS).submit(limit + 1))
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContaining("took effect once");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2", "2, 3"})
+    void anUndecodableCommandUsesItsNumberOnlyAtLevelTwo(int level, long nextNumber) {
+        Codec<Long> picky = new Codec<>() {
+            @Override
+            public byte[] encode(Long size) {
+                return Codec.longs().encode(size);
+            }
+
+            @Override
+            public Long decode(byte[] bytes) {
+                return (long) Objects.checkIndex(Codec.longs().decode(bytes).intValue(), 10);
+            }
+        };
+        MachineType<Long, byte[]> type = new MachineType<>("zeros", picky, Codec.bytes());
+        RaftOptions options = options().maxProtocolLevel(level).appendTimeout(Duration.ofSeconds(5));
+        try (Member member = options.machine(type, Zeros::new).start(":0")) {
+            ClientSession session = member.openClientSession(HOUR).join();
+            Machine<Long, byte[]> numbered = session.machine(type, 1);
+
+            assertThatThrownBy(() -> numbered.submit(-1L))
+                    .isInstanceOf(NotDoneException.class)
+                    .hasMessageContaining("cannot decode the command");
+            assertThat(numbered.submit(3L)).hasSize(3);
+            assertThat(session.machine(type, nextNumber).submit(4L)).hasSize(4);
         }
     }
 }

@@ -145,7 +145,10 @@ public final class CommandValidator {
                 + " is not usable yet: the member at " + member.address() + " " + why + ".");
     }
 
-    /** Returns why a payload must not enter the log, or null if it may. Its state machine has been checked. */
+    /**
+     * Returns why a payload must not enter the log, or null if it may. Its state machine has been checked. May be called
+     * from any thread.
+     */
     public @Nullable String checkPayload(int machine, byte[] payload) {
         if (payload.length > node.config().maxEntryBytes()) {
             return "A payload has " + payload.length + " bytes; this cluster's limit is "

@@ -3,7 +3,6 @@ package dev.pando.runtime.local;
 import dev.pando.Appended;
 import dev.pando.ClientSession;
 import dev.pando.Consistency;
-import dev.pando.EntryTooLargeException;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.RaftException;
@@ -128,10 +127,10 @@ final class LocalClientSession implements ClientSession {
         @Override
         public CompletableFuture<R> submitAsync(C command) {
             byte[] encoded = Commands.encode(type(), command);
-            EntryTooLargeException tooLarge = member.checkSize(encoded.length);
-            if (tooLarge != null) {
-                return CompletableFuture.failedFuture(
-                        tooLarge); // the sequence number stays unused for the next command
+            RaftException tooLarge = member.checkSize(encoded.length);
+            RaftException invalid = tooLarge != null ? tooLarge : member.checkCommand(type(), encoded);
+            if (invalid != null) {
+                return CompletableFuture.failedFuture(invalid); // the sequence number stays unused for the next command
             }
             Function<List<Object>, R> result =
                     outcomes -> CommandOutcome.decode((byte[]) outcomes.get(0), type().results())

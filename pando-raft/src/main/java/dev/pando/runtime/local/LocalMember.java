@@ -18,6 +18,7 @@ import dev.pando.Sync;
 import dev.pando.Term;
 import dev.pando.admin.AdminOperation;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
@@ -226,6 +227,15 @@ public final class LocalMember implements Member {
                         + " bytes, which exceeds the cluster's limit of "
                         + node.config().maxEntryBytes()
                         + " bytes. Nothing was appended.");
+    }
+
+    /** Returns why a command is invalid, if the leader could not replace it by a rejection entry; otherwise null. */
+    @Nullable
+    NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
+        String problem = components.level.committed() >= ProtocolLevel.MACHINE_CATALOG
+                ? null
+                : components.validator.checkPayload(type.id(), command);
+        return problem == null ? null : new NotDoneException(problem);
     }
 
     /** Submits an append in a client session and returns the outcome of each payload. */

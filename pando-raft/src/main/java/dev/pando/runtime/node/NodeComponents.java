@@ -76,7 +76,8 @@ public final class NodeComponents {
     final Applier applier;
     final PeerConnections peers;
     final PeerDialer dialer;
-    final ProtocolLevelManager level;
+    public final ProtocolLevelManager level;
+    public final CommandValidator validator;
     final LeaderPriorityMonitor priorityMonitor;
     final StalledLeaderMonitor stalledLeader;
     final ConfigChangeQueue configChanges;
@@ -97,7 +98,7 @@ public final class NodeComponents {
         usage = new LogUsage(store.snapshots(), this::machines);
         registrations = new MemberRegistrations(node, registry);
         catalog = new CatalogManager(node, registry, registrations, usage);
-        CommandValidator validator = new CommandValidator(node, registry, registrations, usage);
+        validator = new CommandValidator(node, registry, registrations, usage);
         monitor = new NodeMonitor(node, resources);
         dispatcher = new EntryDispatcher(loops.callbacks, store, loops::readFailed, loops::callbackFailed);
         writer = new AsyncLogWriter(
