@@ -173,8 +173,12 @@ public final class TailServer {
         }
 
         private void send(List<LogEntry> entries) {
-            if (!connection.send(node.group(), new Packet.TailEntries(requestId, List.copyOf(entries)))) {
-                // Closing prevents a silent gap: the client resumes from its position over a new connection.
+            sendOrClose(new Packet.TailEntries(requestId, List.copyOf(entries)));
+        }
+
+        /** Closing prevents a silent gap or an endless wait: the client resumes over a new connection. */
+        private void sendOrClose(Packet packet) {
+            if (!connection.send(node.group(), packet)) {
                 connection.close();
             }
         }
@@ -182,11 +186,10 @@ public final class TailServer {
         @Override
         public void ended(@Nullable Throwable cause) {
             if (cause == null) {
-                connection.send(node.group(), new Packet.TailEnd(requestId, lastIndex));
+                sendOrClose(new Packet.TailEnd(requestId, lastIndex));
             } else if (cause instanceof CompactedException compacted) {
                 String detail = String.valueOf(compacted.getMessage());
-                connection.send(
-                        node.group(),
+                sendOrClose(
                         new Packet.Refused(requestId, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, detail)));
             } else {
                 connection.close();
