@@ -56,14 +56,13 @@ public final class Candidacy implements AutoCloseable {
     private final CandidacyTimer timer;
 
     /**
-     * Guards writes to the next three fields. A lease once reported as expired is therefore never reported as valid,
+     * Guards writes to the next two fields. A lease once reported as expired is therefore never reported as valid,
      * and the listener's calls are queued in the order of the changes.
      */
     private final Object lock = new Object();
 
     private volatile @Nullable Lead lead;
     private volatile boolean isClosed;
-    private CompletableFuture<Void> lastCall = CompletableFuture.completedFuture(null);
 
     private volatile @Nullable Throwable trouble;
 
@@ -150,7 +149,8 @@ public final class Candidacy implements AutoCloseable {
      * status.
      *
      * <p>A leader first waits up to 10 s for {@link ElectionListener#deposed} to return. If the listener itself calls
-     * this method, the lock is released at once, and {@code deposed} follows the current call.
+     * this method, the lock is released at once, and {@code deposed} follows the current call. An
+     * {@link ElectionListener#elected} call that has not started is dropped, together with its {@code deposed}.
      *
      * <p>This method then waits up to 5 s for the cluster. If the release is not confirmed by then, {@link #trouble}
      * says so, and the release continues while the member or client is open. A lock acquired by an attempt with an
@@ -180,7 +180,7 @@ public final class Candidacy implements AutoCloseable {
             }
             isClosed = true;
             deposed = stepDown();
-            last = lastCall;
+            last = calls.dropFromFirstOpening();
         }
         shutdown.begin(last);
         if (deposed != null) {
@@ -300,8 +300,7 @@ public final class Candidacy implements AutoCloseable {
                 return;
             }
             lead = won;
-            elected = calls.add(() -> listener.elected(won.token));
-            lastCall = elected.done();
+            elected = calls.addOpening(() -> listener.elected(won.token));
         }
         timer.after(won.untilNanos - timer.nanoTime(), () -> endIfOver(won.token));
         timer.after(renewalIntervalNanos, () -> renew(won.claim, won.token));
@@ -382,9 +381,7 @@ public final class Candidacy implements AutoCloseable {
                 return null;
             }
             lead = null;
-            ListenerQueue.Call deposed = calls.add(listener::deposed);
-            lastCall = deposed.done();
-            return deposed;
+            return calls.add(listener::deposed);
         }
     }
 }

@@ -30,6 +30,9 @@ final class ListenerQueue {
     /** The highest number of a call that may run. All earlier calls may run too. */
     private long lastDue;
 
+    /** The outcome of the call that started most recently. */
+    private CompletableFuture<Void> lastStarted = CompletableFuture.completedFuture(null);
+
     /** The thread that is calling the listener, or that called it most recently. */
     private @Nullable Thread thread;
 
@@ -38,8 +41,11 @@ final class ListenerQueue {
     /** Whether the executor has rejected a task and run none since. Only the first such rejection is logged. */
     private boolean isRejecting;
 
-    /** @param done completes when the call has returned, has thrown, or was lost because the executor rejected it */
-    record Call(long number, Runnable action, CompletableFuture<Void> done) {}
+    /**
+     * @param isOpening whether later calls make no sense without this one
+     * @param done completes when the call has returned, has thrown, or was lost because the executor rejected it
+     */
+    record Call(long number, boolean isOpening, Runnable action, CompletableFuture<Void> done) {}
 
     /**
      * @param listenerName names the listener in log messages
@@ -52,10 +58,33 @@ final class ListenerQueue {
     }
 
     /** Fixes a call's position in the order. This runs no application code, so the caller may hold a lock. */
-    synchronized Call add(Runnable action) {
-        Call call = new Call(++lastAdded, action, new CompletableFuture<>());
+    Call add(Runnable action) {
+        return add(false, action);
+    }
+
+    /** Like {@link #add(Runnable)}, for a call that {@link #dropFromFirstOpening} may drop. */
+    Call addOpening(Runnable action) {
+        return add(true, action);
+    }
+
+    private synchronized Call add(boolean isOpening, Runnable action) {
+        Call call = new Call(++lastAdded, isOpening, action, new CompletableFuture<>());
         calls.add(call);
         return call;
+    }
+
+    /**
+     * Drops the first opening call that has not started, and all later calls. Their futures never complete, and
+     * dispatching them has no effect.
+     *
+     * @return a future that completes when the last remaining call has returned
+     */
+    synchronized CompletableFuture<Void> dropFromFirstOpening() {
+        calls.stream()
+                .filter(Call::isOpening)
+                .findFirst()
+                .ifPresent(first -> calls.removeIf(call -> call.number() >= first.number()));
+        return calls.isEmpty() ? lastStarted : calls.getLast().done();
     }
 
     /** Passes an added call to the executor, which may run it inline. */
@@ -130,7 +159,11 @@ final class ListenerQueue {
 
     private synchronized @Nullable Call next() {
         Call first = calls.peek();
-        isCalling = first != null && first.number() <= lastDue;
-        return isCalling ? calls.remove() : null;
+        if (first == null || first.number() > lastDue) {
+            isCalling = false;
+            return null;
+        }
+        lastStarted = first.done();
+        return calls.remove();
     }
 }

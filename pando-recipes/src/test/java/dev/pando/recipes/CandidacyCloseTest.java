@@ -105,6 +105,25 @@ final class CandidacyCloseTest {
         assertThat(events).containsExactly("deposed while ann", "closed while vacant");
     }
 
+    @Test
+    void closeAheadOfTheFirstCallOnTheExecutorsOnlyThreadDropsThatCall() throws Exception {
+        CompletableFuture<Void> queued = new CompletableFuture<>();
+        Executor announcing = task -> {
+            oneThread.execute(task);
+            queued.complete(null);
+        };
+        oneThread
+                .submit(() -> {
+                    Candidacy candidacy = run(announcing, () -> {});
+                    queued.join();
+                    candidacy.close();
+                    events.add("closed while " + leader());
+                })
+                .get();
+        oneThread.submit(() -> {}).get();
+        assertThat(events).containsExactly("closed while vacant");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theListenerCanClose(boolean isInline) throws InterruptedException {

@@ -193,8 +193,24 @@ final class CandidacyTest {
     }
 
     @Test
+    void closingDropsEveryElectedCallThatHasNotStarted() {
+        Deque<Runnable> waiting = new ArrayDeque<>();
+        Candidacy candidacy = run(new Hearing(), waiting::add);
+        timer.comesLate(2 * LEASE_MS, () -> {});
+        timer.runFor(5 * LEASE_MS);
+        assertThat(waiting).as("elected, deposed and elected again").hasSize(3);
+
+        assertThat(candidacy.closeAsync()).isCompleted();
+        assertThat(holder()).isNull();
+        waiting.forEach(Runnable::run);
+        assertThat(heard).isEmpty();
+    }
+
+    @Test
     void aStalledExecutorDelaysTheReleaseByTenSeconds() {
-        Candidacy candidacy = run(60_000, new Hearing(), task -> {});
+        Deque<Runnable> waiting = new ArrayDeque<>();
+        Candidacy candidacy = run(60_000, new Hearing(), waiting::add);
+        waiting.remove().run();
         CompletableFuture<Void> closed = candidacy.closeAsync();
         timer.runFor(9_999);
         assertThat(holder()).isNotNull();
