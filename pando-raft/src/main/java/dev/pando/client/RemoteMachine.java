@@ -133,7 +133,7 @@ final class RemoteMachine<C, R> implements Machine<C, R> {
                     }
                     try {
                         result.complete(decoder.apply(bytes));
-                    } catch (RuntimeException e) {
+                    } catch (Throwable e) { // the application's codec may throw anything
                         result.completeExceptionally(e);
                     }
                 },
