@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Appended;
 import dev.pando.Codec;
+import dev.pando.Consistency;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.NotDoneException;
@@ -22,6 +23,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a client handles rejected commands, halted state machines, slow results and the end of its session. */
 final class CommandFailuresTest {
@@ -166,6 +169,103 @@ final class CommandFailuresTest {
                 && reject(connection, append, attempts.incrementAndGet() < 3 ? Code.NO_LEADER : Code.INVALID, 0));
 
         assertThat(world.failure(submit(client, BAD, "bad"))).isInstanceOf(NotDoneException.class);
+    }
+
+    @Test
+    void aRejectionCountsForTheWholeRestOfItsPacket() {
+        ClientEngine client = world.connected(world.a);
+        AtomicInteger attempts = new AtomicInteger();
+        world.a.script((connection, packet) -> {
+            if (!(packet instanceof Packet.Append append) || append.payloads().isEmpty()) {
+                return false;
+            } else if (attempts.incrementAndGet() == 1) {
+                return reject(connection, append, Code.BUSY, 0);
+            }
+            world.a.behave();
+            world.cluster.append(
+                    append.session(), 1, append.machine(), append.payloads().subList(0, 1));
+            return reject(connection, append, Code.INVALID, 2);
+        });
+        CompletableFuture<String> before = submit(client, ECHO, "before");
+        CompletableFuture<String> bad = submit(client, ECHO, "bad");
+        CompletableFuture<String> after = submit(client, ECHO, "after");
+
+        assertThat(world.failure(bad)).isInstanceOf(NotDoneException.class);
+        assertThat(world.await(after)).isEqualTo("after");
+        assertThat(before).isCompletedWithValue("before");
+        assertThat(world.cluster.texts()).containsExactly("before", "after");
+    }
+
+    @Test
+    void anErrorFromTheResultCodecFailsTheFuture() {
+        Error error = new StackOverflowError();
+        CompletableFuture<String> result = RemoteMachine.decoded(
+                CompletableFuture.completedFuture(new byte[0]),
+                outcome -> {
+                    throw error;
+                },
+                Runnable::run);
+
+        assertThat(world.failure(result)).isSameAs(error);
+    }
+
+    /** Makes member a report a halt of BAD, and send the result of the first ECHO command in slow chunks. */
+    private void haltWhileSending(String large, long intervalNanos) {
+        byte[] outcome = new CommandOutcome<>(large, null).encode(Codec.strings());
+        AtomicInteger echoes = new AtomicInteger();
+        world.a.script((connection, packet) -> {
+            if (packet instanceof Packet.Query query) {
+                return connection.send(0, new Packet.QueryHalted(query.requestId(), 7, "It has halted."));
+            }
+            if (!(packet instanceof Packet.Append append)) {
+                return false;
+            }
+            commit(append);
+            if (append.machine() == BAD.id()) {
+                connection.send(
+                        0, new Packet.CommandResults(append.session(), append.firstSequence(), List.of(HALTED)));
+            } else if (echoes.incrementAndGet() == 1) {
+                long delayNanos = 0;
+                for (Packet chunk : ResultChunks.split(
+                        new Packet.CommandResults(append.session(), append.firstSequence(), List.of(outcome)))) {
+                    world.scheduler.schedule(delayNanos, () -> connection.send(0, chunk));
+                    delayNanos += intervalNanos;
+                }
+            }
+            return true;
+        });
+    }
+
+    private CompletableFuture<?> useHalted(ClientEngine client, boolean isQuery) {
+        return isQuery
+                ? client.query(BAD, new byte[1], Consistency.LINEARIZABLE, Long.MAX_VALUE)
+                : submit(client, BAD, "halted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHaltDoesNotInterruptAnotherStateMachinesResult(boolean isQuery) {
+        String large = "x".repeat(2 << 20);
+        ClientEngine client = world.connected(world.a);
+        haltWhileSending(large, seconds(1) / 2);
+        CompletableFuture<String> result = submit(client, ECHO, "small");
+        CompletableFuture<?> halted = useHalted(client, isQuery);
+
+        assertThat(world.await(result).length()).isEqualTo(large.length());
+        world.await(halted);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resultsPostponeTheFailoverAfterAHaltByTwentySecondsAtMost(boolean isQuery) {
+        ClientEngine client = world.connected(world.a);
+        haltWhileSending("x".repeat(4 << 20), seconds(1) * 9 / 10);
+        CompletableFuture<?> unused = submit(client, ECHO, "small");
+        long before = world.scheduler.nowNanos();
+
+        world.await(useHalted(client, isQuery));
+
+        assertThat(world.scheduler.nowNanos() - before).isBetween(seconds(20), seconds(21));
     }
 
     @Test

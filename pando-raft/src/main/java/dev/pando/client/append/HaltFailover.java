@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * has reported it too or is unreachable. Runs on the client's event loop.
  */
 final class HaltFailover {
-    /** How long the client stays with a member that reported a halt, so that other commands complete. */
+    /** The least time that the client stays with a member that reported a halt, so that other commands complete. */
     private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final EventLoop loop;
@@ -58,12 +58,20 @@ final class HaltFailover {
                     !reports.addresses.add(Objects.requireNonNull(link.peer()).address());
         }
         if (!reports.isEverywhere && timer == null) {
-            timer = loop.schedule(DELAY_NANOS, () -> {
-                timer = null;
-                link.failOver(String.valueOf(halt.getMessage()));
-            });
+            failOverLater(loop.nanoTime(), String.valueOf(halt.getMessage()));
         }
         return reports.isEverywhere;
+    }
+
+    private void failOverLater(long reportedNanos, String why) {
+        timer = loop.schedule(DELAY_NANOS, () -> {
+            timer = null;
+            if (link.shouldDelayFailover(reportedNanos)) {
+                failOverLater(reportedNanos, why);
+            } else {
+                link.failOver(why);
+            }
+        });
     }
 
     /** Records that the connected member's state machine applied a command. */

@@ -39,6 +39,9 @@ public final class FailoverConnection {
     private static final long MAX_INITIAL_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
+    /** Leaves a call with the default timeout of 30 s time to complete on another member. */
+    private static final long MAX_FAILOVER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     /** How much longer an idle client backs off than one with pending work. */
     private static final int IDLE_BACKOFF_FACTOR = 4;
 
@@ -155,6 +158,19 @@ public final class FailoverConnection {
     public boolean isOverdue(long sinceNanos, long timeoutNanos) {
         MemberMonitor monitor = current == null ? null : current.monitor;
         return monitor != null && Math.min(loop.nanoTime() - sinceNanos, monitor.nanosSinceTransfer()) >= timeoutNanos;
+    }
+
+    /**
+     * Returns whether a failover from a responsive member should wait, because it could lose large results that are
+     * still arriving. It waits for 20 s at most.
+     *
+     * @param sinceNanos when the failover became necessary, on the loop's clock
+     */
+    public boolean shouldDelayFailover(long sinceNanos) {
+        MemberMonitor monitor = current == null ? null : current.monitor;
+        return monitor != null
+                && loop.nanoTime() - sinceNanos < MAX_FAILOVER_DELAY_NANOS
+                && monitor.isReceivingResults();
     }
 
     /** Sends a packet now or not at all. Returns false if the connection is down or its send queue is full. */

@@ -29,6 +29,12 @@ final class MemberMonitor {
     /** Limits the cost of an idle client in a cluster with a short election timeout. */
     private static final long MIN_IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** A member's cache cannot hold a whole window of results above this size, so a failover may lose them. */
+    private static final int LARGE_RESULT_BYTES = 1 << 10;
+
+    /** The longest gap within a transfer of results. */
+    private static final long RESULT_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** A request that only the leader can serve, and that costs it little. */
     private static final Packet LEADER_CHECK = new Packet.ReadIndex(FailoverConnection.PING, true, false);
 
@@ -59,6 +65,9 @@ final class MemberMonitor {
     private long transferProgress;
 
     private long transferNanos;
+
+    /** When a large result or a chunk last arrived, or a slow transfer was last seen to make progress. */
+    private long resultNanos;
 
     /** Whether the member's latest status named another member as the leader. */
     private boolean isFollower;
@@ -95,6 +104,7 @@ final class MemberMonitor {
         this.roundTripNanos = handshakeNanos;
         this.transferNanos = loop.nanoTime();
         this.quietSinceNanos = transferNanos;
+        this.resultNanos = transferNanos - RESULT_GAP_NANOS;
     }
 
     void start() {
@@ -134,9 +144,29 @@ final class MemberMonitor {
         return loop.nanoTime() - transferNanos;
     }
 
+    /** Returns whether large results may still be arriving. */
+    boolean isReceivingResults() {
+        checkTransfer();
+        return loop.nanoTime() - resultNanos < RESULT_GAP_NANOS;
+    }
+
+    private static boolean carriesLargeResult(Packet packet) {
+        if (packet instanceof Packet.CommandResults results) {
+            for (byte[] outcome : results.outcomes()) {
+                if (outcome.length > LARGE_RESULT_BYTES) {
+                    return true;
+                }
+            }
+        }
+        return packet instanceof Packet.ResultChunk || packet instanceof Packet.QueryChunk;
+    }
+
     /** Records that a packet has arrived. */
     void onPacket(Packet packet) {
         quietTicks = 0;
+        if (carriesLargeResult(packet)) {
+            resultNanos = loop.nanoTime();
+        }
         if (packet instanceof Packet.Appended
                 || packet instanceof Packet.CommandResults
                 || packet instanceof Packet.ReadIndexReply) {
@@ -171,6 +201,7 @@ final class MemberMonitor {
         if (progress != transferProgress) {
             transferProgress = progress;
             transferNanos = loop.nanoTime();
+            resultNanos = transferNanos;
             quietTicks = 0;
             leaderCheckTicks = -1;
         }

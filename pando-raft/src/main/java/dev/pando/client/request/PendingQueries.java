@@ -35,7 +35,7 @@ final class PendingQueries {
     private static final int MAX_IN_FLIGHT = 4096;
     private static final long MAX_IN_FLIGHT_BYTES = 8 << 20;
 
-    /** How long other calls get to finish on a member before a halted query moves the connection. */
+    /** The least time that other calls get to finish on a member before a halted query moves the connection. */
     private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** How long a halt that every member has reported fails further queries without another round of failovers. */
@@ -228,7 +228,7 @@ final class PendingQueries {
             } else if (Set.copyOf(haltedMembers.values()).size() == addresses.memberCount()) {
                 failHalted(halted);
             } else {
-                failOverLater(connectionCount, halted);
+                failOverLater(connectionCount, loop.nanoTime(), halted);
             }
         }
 
@@ -237,14 +237,14 @@ final class PendingQueries {
             fail(halted);
         }
 
-        private void failOverLater(long haltedOn, MachineHaltedException halted) {
+        private void failOverLater(long haltedOn, long reportedNanos, MachineHaltedException halted) {
             loop.schedule(HALTED_BACKOFF_NANOS, () -> {
                 if (!isPending() || connectionCount != haltedOn) {
                     return;
                 }
-                if (isAdminResponseDue.getAsBoolean()) {
+                if (isAdminResponseDue.getAsBoolean() || connection.shouldDelayFailover(reportedNanos)) {
                     watchdog.onResponse(); // the member has responded, so the watchdog must not fail over either
-                    failOverLater(haltedOn, halted);
+                    failOverLater(haltedOn, reportedNanos, halted);
                 } else {
                     connection.failOver(Objects.requireNonNull(halted.getMessage()));
                 }
