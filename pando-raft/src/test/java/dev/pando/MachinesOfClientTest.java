@@ -95,7 +95,7 @@ final class MachinesOfClientTest {
                     .withMessageContaining("Submit a command instead of appending");
             assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.machine(other).submit("tree"))
-                    .withMessageContaining("it has: words");
+                    .withMessageContaining("Its state machines: 'words'");
             assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.machine(other).read("tree"))
                     .withMessageContaining("machine other")
@@ -110,7 +110,7 @@ final class MachinesOfClientTest {
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
             assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.machine(WordCount.TYPE).submit("tree"))
-                    .withMessageContaining("no state machine with id");
+                    .withMessageContaining("This cluster has no state machines");
             assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.machine(WordCount.TYPE).read("tree"))
                     .withMessageContaining("This cluster has no state machines");
@@ -124,7 +124,7 @@ final class MachinesOfClientTest {
         try (Member member = options("a").start(":0");
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
             Machine<String, Long> words = client.machine(WordCount.TYPE);
-            assertThatExceptionOfType(OutcomeUnknownException.class)
+            assertThatExceptionOfType(MachineHaltedException.class)
                     .isThrownBy(() -> words.submit("?", Duration.ofSeconds(2)))
                     .withMessageContaining("machine words failed to apply entry");
             assertThat(words.read("tree", Consistency.LOCAL)).isZero();
