@@ -73,8 +73,8 @@ final class RejectedSession {
     }
 
     /**
-     * Uncounts a transmission of a packet's payloads from the rejected one on. A rejection does not say which of several
-     * packets with the same start it concerns, so it counts for the shortest that contains the rejected payload. That
+     * Uncounts a transmission of a packet's payloads from the rejected one on. A rejection does not say which of
+     * several packets with the same start it concerns, so it counts for the shortest that contains that payload. This
      * may leave a longer one for a later rejection, which therefore must not uncount payloads known to be accepted.
      */
     private void uncount(long first, long rejected) {

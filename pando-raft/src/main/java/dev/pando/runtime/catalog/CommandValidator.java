@@ -146,8 +146,8 @@ public final class CommandValidator {
     }
 
     /**
-     * Returns why a payload must not enter the log, or null if it may. Its state machine has been checked. May be called
-     * from any thread.
+     * Returns why a payload must not enter the log, or null if it may. Its state machine has been checked. May be
+     * called from any thread.
      */
     public @Nullable String checkPayload(int machine, byte[] payload) {
         if (payload.length > node.config().maxEntryBytes()) {
