@@ -26,9 +26,6 @@ final class RejectedSession {
     /** For each packet that was not rejected, by its first sequence number: the sequence number after its last. */
     private final TreeMap<Long, List<Long>> packetEnds = new TreeMap<>();
 
-    /** A leader that rejected the rest of a packet had the payloads before this sequence number in its log. */
-    private long acceptedEnd;
-
     /** The sequence number of the first payload that was rejected as invalid. */
     private long offender = NONE;
 
@@ -74,16 +71,13 @@ final class RejectedSession {
 
     /**
      * Uncounts a transmission of a packet's payloads from the rejected one on. A rejection does not say which of
-     * several packets with the same start it concerns, so it counts for the shortest that contains that payload. This
-     * may leave a longer one for a later rejection, which therefore must not uncount payloads known to be accepted.
+     * several packets with the same start it concerns, so it counts for the shortest that contains that payload. No
+     * payload is then uncounted more often than it was rejected.
      */
     private void uncount(long first, long rejected) {
         List<Long> ends = packetEnds.get(first);
         if (ends == null) {
             return; // the rejection concerns no payloads, or only acknowledged ones
-        }
-        if (rejected > first) {
-            acceptedEnd = Math.max(acceptedEnd, rejected);
         }
         Long end = ends.stream().filter(e -> e > rejected).min(Long::compare).orElse(null);
         if (end == null) {
@@ -93,7 +87,7 @@ final class RejectedSession {
         if (ends.isEmpty()) {
             packetEnds.remove(first);
         }
-        for (long sequence = Math.max(rejected, acceptedEnd); sequence < end; sequence++) {
+        for (long sequence = rejected; sequence < end; sequence++) {
             ClientAppend append = window.get(sequence);
             if (append != null) {
                 append.transmissionRejected();
@@ -149,7 +143,6 @@ final class RejectedSession {
             }
         }
         packetEnds.clear();
-        acceptedEnd = 0;
         offender = NONE;
         loss = null;
         return innocent;
