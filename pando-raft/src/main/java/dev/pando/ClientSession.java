@@ -65,9 +65,9 @@ public interface ClientSession {
      * {@link #append}, with {@link CommandRejectedException}, or with {@link MachineHaltedException} if the state
      * machine has halted on this member. Reads use no sequence number and are served by the member as usual.
      *
-     * <p>At protocol level 2, a command that the leader rejects with {@link NotDoneException} uses its sequence number,
-     * and a retry of that number fails in the same way. At level 1 the number stays unused, so continue with a new
-     * handle that starts at it. {@link EntryTooLargeException} never uses a number.
+     * <p>A command that is too large uses no sequence number. One that the codec cannot decode fails with
+     * {@link NotDoneException}: it uses its number from protocol level 2 on, where the log records the rejection, and
+     * none at level 1. In each case the handle numbers its next command accordingly.
      *
      * @throws IllegalArgumentException if the state machine was not registered
      */

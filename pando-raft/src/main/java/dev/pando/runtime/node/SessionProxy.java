@@ -281,7 +281,7 @@ public final class SessionProxy implements Connection {
                 fail(
                         append,
                         new OutcomeUnknownException(
-                                "This member's state machines have halted. Send the same request to another member. "
+                                "The state machine has halted on this member. Send the same request to another member. "
                                         + reason.detail()));
             default -> {
                 if (concernsAppend) {

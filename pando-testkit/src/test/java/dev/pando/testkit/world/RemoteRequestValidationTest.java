@@ -1,5 +1,6 @@
 package dev.pando.testkit.world;
 
+import dev.pando.internal.CommandOutcome;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
@@ -83,7 +84,7 @@ final class RemoteRequestValidationTest {
                 operator,
                 Codec.longs().encode(1L));
 
-        assertInvalid(response, "skip");
+        assertThat(response).isInstanceOfSatisfying(Packet.CommandResults.class, results -> assertThat(CommandOutcome.notDoneIn(results.outcomes().get(0))).hasMessage("Only a member can skip a command; clients cannot."));
     }
 
     @Test
