@@ -26,8 +26,7 @@ public final class TaskTracker {
     }
 
     /** Returns null between tasks. */
-    @Nullable
-    Thread runner() {
+    @Nullable Thread runner() {
         return runner.getAcquire();
     }
 

@@ -48,8 +48,7 @@ final class DeadlineIndex<K extends Comparable<K>> {
     }
 
     /** Returns the key of the earliest deadline if that deadline has been reached, otherwise null. */
-    @Nullable
-    K firstDue(long nowMs) {
+    @Nullable K firstDue(long nowMs) {
         return nextMs > nowMs || deadlines.isEmpty() ? null : deadlines.first().key();
     }
 }

@@ -123,8 +123,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         shared.clear(parent);
     }
 
-    @Nullable
-    V find(String name) {
+    @Nullable V find(String name) {
         return buckets.get(bucket(name)).get(name);
     }
 

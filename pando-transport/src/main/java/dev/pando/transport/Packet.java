@@ -161,7 +161,7 @@ public sealed interface Packet {
             CLOSED,
             /** The change was based on a configuration that is no longer current. */
             STALE,
-            /** The member's state machines have halted; another member's may still run. */
+            /** A state machine has halted on the member; it may still run on another. */
             HALTED
         }
     }

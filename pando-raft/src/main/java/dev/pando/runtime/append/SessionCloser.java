@@ -37,8 +37,7 @@ final class SessionCloser {
     }
 
     /** Returns why the session was not closed, or null if the entry was proposed. */
-    @Nullable
-    Refusal close(SessionTable table, Session session) {
+    @Nullable Refusal close(SessionTable table, Session session) {
         if (!isSupported(node)) {
             return UNSUPPORTED;
         }
@@ -53,8 +52,7 @@ final class SessionCloser {
      * Evicts a client session if the table is full. Returns why no further one may be opened, or null. At protocol
      * level 1, the table itself evicts the least recently used session.
      */
-    @Nullable
-    Refusal makeSpace(SessionTable table) {
+    @Nullable Refusal makeSpace(SessionTable table) {
         if (!table.isFull() || !isSupported(node)) {
             return null;
         }

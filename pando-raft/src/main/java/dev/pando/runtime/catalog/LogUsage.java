@@ -68,8 +68,7 @@ public final class LogUsage {
                         && progress.appliedIndex() >= snapshot.point().index());
     }
 
-    @Nullable
-    MachineProgress progress() {
+    @Nullable MachineProgress progress() {
         return machines.get();
     }
 }

@@ -11,6 +11,5 @@ public interface MachineProgress {
     boolean hasUsed(int machine);
 
     /** Returns why a state machine is halted, or null if none is. */
-    @Nullable
-    String haltMessage(boolean ignoringRawEntries);
+    @Nullable String haltMessage(boolean ignoringRawEntries);
 }

@@ -58,8 +58,7 @@ final class QueryResponder {
     }
 
     /** Admits a query. If too many are unanswered, tells the client to retry and returns null. */
-    @Nullable
-    Slot admit(Packet.Query query) {
+    @Nullable Slot admit(Packet.Query query) {
         if (queryBytes < MAX_QUERY_BYTES) {
             Slot slot = new Slot(++arrivals, OVERHEAD_BYTES + query.query().length);
             queryBytes += slot.bytes;

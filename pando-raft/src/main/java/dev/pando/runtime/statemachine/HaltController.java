@@ -40,8 +40,7 @@ public final class HaltController {
     }
 
     /** Returns a state machine's halt, or null if it is running. */
-    @Nullable
-    Halt of(int machine) {
+    @Nullable Halt of(int machine) {
         List<Halt> current = halts;
         for (int i = 0; i < current.size(); i++) {
             if (current.get(i).machine() == machine) {

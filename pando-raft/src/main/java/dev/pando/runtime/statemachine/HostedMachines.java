@@ -326,8 +326,7 @@ final class HostedMachines {
     }
 
     /** Returns the instance with this id, or null if there is none. */
-    @Nullable
-    HostedMachine<?, ?> get(int id) {
+    @Nullable HostedMachine<?, ?> get(int id) {
         return byId.get(id);
     }
 
@@ -374,8 +373,7 @@ final class HostedMachines {
     }
 
     /** The state at the last applied entry; null while loading, and after {@link #invalidate}. */
-    @Nullable
-    AppliedState state() {
+    @Nullable AppliedState state() {
         return state;
     }
 
@@ -395,8 +393,7 @@ final class HostedMachines {
     }
 
     /** Why the member stopped; null while it runs. Called by any thread. */
-    @Nullable
-    RaftException stopReason() {
+    @Nullable RaftException stopReason() {
         return stopReason;
     }
 

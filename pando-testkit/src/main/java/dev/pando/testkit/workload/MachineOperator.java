@@ -1,8 +1,9 @@
 package dev.pando.testkit.workload;
 
+import dev.pando.Codec;
+import dev.pando.MachineType;
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
-import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;
@@ -74,7 +75,7 @@ final class MachineOperator {
             CompletableFuture<?> inFlight = before;
             for (MachineStatus halted : haltedOn(member)) {
                 reached.reached(Situation.MACHINES_HALTED);
-                if (!healthy.isPoison(MachineRegistry.idOf(halted.name()), halted.haltedIndex())) {
+                if (!healthy.isPoison(idOf(halted.name()), halted.haltedIndex())) {
                     onViolation.accept(new Violation(
                             HealthyOperations.NAME,
                             "'" + halted.name() + "' halted on " + host + " without poison: " + halted.trouble()));
@@ -94,5 +95,9 @@ final class MachineOperator {
         return retires && halted.name().equals(TallyMachine.RETIRABLE.name())
                 ? member.retireAsync(halted.name()).thenRun(() -> reached.reached(Situation.MACHINE_RETIRED))
                 : member.skipAsync(halted.haltedIndex()).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
+    }
+
+    static int idOf(String machine) {
+        return new MachineType<>(machine, Codec.bytes(), Codec.bytes()).id();
     }
 }

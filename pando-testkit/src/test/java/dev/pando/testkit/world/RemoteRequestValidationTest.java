@@ -1,6 +1,5 @@
 package dev.pando.testkit.world;
 
-import dev.pando.internal.CommandOutcome;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
@@ -10,6 +9,7 @@ import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
+import dev.pando.internal.CommandOutcome;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -84,7 +84,9 @@ final class RemoteRequestValidationTest {
                 operator,
                 Codec.longs().encode(1L));
 
-        assertThat(response).isInstanceOfSatisfying(Packet.CommandResults.class, results -> assertThat(CommandOutcome.notDoneIn(results.outcomes().get(0))).hasMessage("Only a member can skip a command; clients cannot."));
+        assertThat(response).isInstanceOfSatisfying(Packet.CommandResults.class, results -> assertThat(
+                        CommandOutcome.notDoneIn(results.outcomes().get(0)))
+                .hasMessage("Only a member can skip a command; clients cannot."));
     }
 
     @Test
