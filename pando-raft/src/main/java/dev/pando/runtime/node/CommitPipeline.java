@@ -96,15 +96,28 @@ final class CommitPipeline implements SnapshotListener {
         if (fits || node.config().options().acceptsMixedLog()) {
             return;
         }
-        String problem = "Entry " + entry.index()
-                + (machine == 0 ? " is a raw entry" : " is for the state machine with id " + machine)
-                + ", but this member's state machines are: " + registry.machineNames()
-                + ". Register the same state machines as on the other members, with RaftOptions.machine (in the CLI, --map).";
+        String problem = describeMismatch("Entry " + entry.index()
+                + (machine == 0 ? " is a raw entry" : " is for the state machine with id " + machine));
         boolean isRawByCatalog = node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG
                 && node.configuration().machines().isEmpty();
         if (!components.lifecycle.failUncheckedJoin(problem) && registry.isRaw() && !isRawByCatalog) {
             components.monitor.failed(problem, null); // state machines report their own halts
         }
+    }
+
+    /** A snapshot may cover every entry by which {@link #checkFirstUse} would recognize a mismatched join. */
+    private void checkSnapshot(boolean hasStateMachines) {
+        MachineRegistry registry = components.registry;
+        if (hasStateMachines == registry.isRaw() && !node.config().options().acceptsMixedLog()) {
+            components.lifecycle.failUncheckedJoin(describeMismatch(
+                    "The cluster's snapshot " + (hasStateMachines ? "holds state machines" : "is of a raw log")));
+        }
+    }
+
+    private String describeMismatch(String found) {
+        return found + ", but this member's state machines are: " + components.registry.machineNames()
+                + ". Register the same state machines as on the other members, with RaftOptions.machine"
+                + " (in the CLI, --map).";
     }
 
     @Override
@@ -121,7 +134,8 @@ final class CommitPipeline implements SnapshotListener {
     }
 
     @Override
-    public void installed(AppliedState state) {
+    public void installed(AppliedState state, boolean hasStateMachines) {
+        checkSnapshot(hasStateMachines);
         SnapshotPoint point = state.point();
         observer.installs(node.core(), point);
         components.sessions.replaceWith(state.sessions());

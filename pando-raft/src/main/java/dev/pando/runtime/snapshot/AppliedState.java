@@ -49,7 +49,7 @@ public final class AppliedState {
     }
 
     /** Returns the state at the current snapshot, or that of an empty log if there is no snapshot. */
-    static AppliedState ofSnapshot(SnapshotStore snapshots) throws IOException {
+    private static AppliedState ofSnapshot(SnapshotStore snapshots) throws IOException {
         try (SnapshotStore.Reader reader = snapshots.open()) {
             return reader == null
                     ? beginning()

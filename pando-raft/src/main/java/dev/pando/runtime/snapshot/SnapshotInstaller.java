@@ -7,6 +7,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.log.Applier;
 import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.storage.SnapshotStore;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -99,22 +100,28 @@ public final class SnapshotInstaller {
     private void load() {
         loadsInFlight++;
         resources.loops().snapshots.execute(() -> {
-            try {
-                AppliedState state = AppliedState.ofSnapshot(resources.store().snapshots());
-                node.loop().execute(() -> loaded(state));
+            AppliedState state;
+            boolean hasStateMachines;
+            try (SnapshotStore.Reader reader = resources.store().snapshots().open()) {
+                SnapshotPoint point = Objects.requireNonNull(reader).snapshot().point();
+                SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
+                state = AppliedState.of(point, in.sessions());
+                hasStateMachines = in.hasStateMachines();
             } catch (IOException e) {
                 corruption.found(e, () -> {
                     loadsInFlight--;
                     load();
                 });
+                return;
             }
+            node.loop().execute(() -> loaded(state, hasStateMachines));
         });
     }
 
-    private void loaded(AppliedState state) {
+    private void loaded(AppliedState state, boolean hasStateMachines) {
         loadsInFlight--;
         if (!node.isStopped() && pending == null && loadsInFlight == 0) {
-            listener.installed(state);
+            listener.installed(state, hasStateMachines);
             applier.resumeAfter(state.point().index());
         }
     }

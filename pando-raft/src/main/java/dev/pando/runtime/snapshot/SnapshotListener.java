@@ -11,8 +11,12 @@ public interface SnapshotListener {
     /** A snapshot has been received completely and verified. */
     void fetched(MemberId from, SnapshotPoint point);
 
-    /** A snapshot's state replaces that of all entries up to its index. */
-    void installed(AppliedState state);
+    /**
+     * A snapshot's state replaces that of all entries up to its index.
+     *
+     * @param hasStateMachines whether the snapshot holds state machines rather than a raw log's events
+     */
+    void installed(AppliedState state, boolean hasStateMachines);
 
     /** Files that the log no longer needs were deleted, so a write that failed on a full disk may succeed now. */
     void diskSpaceFreed();

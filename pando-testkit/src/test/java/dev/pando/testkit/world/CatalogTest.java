@@ -181,6 +181,20 @@ final class CatalogTest {
         assertThat(cluster.await(submit(only, A, "x"))).isEqualTo("x");
     }
 
+    @Test
+    void aJoinerThatAnOlderClusterAdmitsFindsTheMismatchInASnapshotToo() {
+        Machine only = cluster.grow(
+                        1, 1, options -> ONLY_A.apply(options).compaction(situation -> situation.entries() > 0))
+                .get(0);
+        submitMany(only, A, 1_000); // fills a segment, so that the log is compacted
+
+        assertThat(refusedJoin(only, 2, RAW))
+                .hasMessageContaining("This member cannot serve the cluster. The cluster's snapshot holds state");
+
+        assertThat(member(only).roster().voters()).hasSize(1);
+        assertThat(cluster.await(submit(only, A, "x"))).endsWith("x");
+    }
+
     /** The join is given up at each step on its way, and the joiner then stops. */
     @ParameterizedTest
     @ValueSource(ints = {0, 10, 20, 30, 40, 50, 60, 80, 100, 150, 300})
