@@ -4,6 +4,8 @@ import dev.pando.compatibility.api.ApiCheck;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
 import dev.pando.compatibility.harness.Sandbox;
+import dev.pando.compatibility.mistakes.MismatchedJoinCheck;
+import dev.pando.compatibility.mistakes.MixedLogCheck;
 import dev.pando.compatibility.storage.StoredDataCheck;
 import dev.pando.compatibility.surface.SurfaceCheck;
 import dev.pando.compatibility.upgrade.LogWorkload;
@@ -58,6 +60,8 @@ public final class Gate implements Callable<Integer> {
         checks.put("upgrade-log", new UpgradeCheck(new LogWorkload()));
         checks.put("upgrade-map", new UpgradeCheck(new MapWorkload()));
         checks.put("stored-data", new StoredDataCheck());
+        checks.put("mismatched-join", new MismatchedJoinCheck());
+        checks.put("mixed-log", new MixedLogCheck());
         checks.put("api", new ApiCheck());
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         System.exit(new CommandLine(new Gate(checks, out)).execute(args));

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /** A child process whose standard output is read line by line and whose standard error goes to a log file. */
 public final class Child {
     /** Bounds every wait, so that a hang fails the check. Far longer than any step takes on a busy host. */
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final int QUOTED_LOG_LINES = 6;
 
@@ -57,6 +57,19 @@ public final class Child {
             throw failure("ended early with exit code " + exitCode());
         }
         return line.get();
+    }
+
+    /** Waits until the process ends, and returns its standard error; fails if it prints a line or exits with 0. */
+    public String awaitFailure() throws IOException, InterruptedException {
+        Optional<String> line = poll();
+        if (line.isPresent() || exitCode() == 0) {
+            throw failure("should have failed, but " + line.map(text -> "printed " + text).orElse("exited with 0"));
+        }
+        return errorOutput();
+    }
+
+    private String errorOutput() throws IOException {
+        return new String(Files.readAllBytes(log), UTF_8);
     }
 
     /** Returns the lines that have already arrived, without waiting. */
@@ -129,7 +142,7 @@ public final class Child {
 
     /** Describes a failure and quotes the end of the log, since a CI report may be all that is left of the run. */
     public String describe(String what) throws IOException {
-        List<String> lines = new String(Files.readAllBytes(log), UTF_8)
+        List<String> lines = errorOutput()
                 .lines()
                 .filter(line -> !line.startsWith("\t"))
                 .toList();

@@ -16,6 +16,9 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
     /** Loopback, with a port that the system picks. */
     public static final String ANY_PORT = "127.0.0.1:0";
 
+    /** The protocol level from which a cluster knows its state machines. */
+    public static final int CATALOG_LEVEL = 2;
+
     /** Long enough that a busy host causes no election. Nothing waits for the timeout to expire. */
     private static final String ELECTION_TIMEOUT = "5s";
 
@@ -25,14 +28,52 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
     /** Runs {@code command} (start, join or resume, with options) and waits until the member is up. */
     public static RunningMember launch(Sandbox sandbox, Build build, Path data, String listen, List<String> command)
             throws IOException, InterruptedException {
+        Child process = spawn(sandbox, build, data, listen, command);
+        JsonNode announcement = Json.parse(process.line());
+        Http http = new Http(URI.create(announcement.required("http").asText()));
+        return new RunningMember(process, data, announcement, http);
+    }
+
+    /** Runs {@code command} like {@link #launch}; fails unless the member is rejected with the expected text. */
+    public static void expectRejection(
+            Sandbox sandbox, Build build, Path data, String listen, List<String> command, String expected)
+            throws IOException, InterruptedException {
+        Child process = spawn(sandbox, build, data, listen, command);
+        if (!process.awaitFailure().contains(expected)) {
+            throw new IOException(process.describe("failed without mentioning '" + expected + "'"));
+        }
+    }
+
+    private static Child spawn(Sandbox sandbox, Build build, Path data, String listen, List<String> command)
+            throws IOException {
         List<String> arguments = new ArrayList<>(command);
         arguments.addAll(List.of("--data", data.toString(), "--listen", listen, "--http", ANY_PORT));
         arguments.addAll(List.of("--election-timeout", ELECTION_TIMEOUT, "--json", "--exit-with-stdin"));
         arguments.addAll(List.of("--segment", SEGMENT_SIZE));
-        Child process = sandbox.pando(build, arguments);
-        JsonNode announcement = Json.parse(process.line());
-        Http http = new Http(URI.create(announcement.required("http").asText()));
-        return new RunningMember(process, data, announcement, http);
+        return sandbox.pando(build, arguments);
+    }
+
+    /** Fails unless a build rejects this stopped member's data with the expected text, and changes none of it. */
+    public void expectRejectedResume(Sandbox sandbox, Build build, List<String> options, String expected)
+            throws IOException, InterruptedException {
+        DirectoryContent before = DirectoryContent.read(data);
+        List<String> command = new ArrayList<>(List.of("resume"));
+        command.addAll(options);
+        expectRejection(sandbox, build, data, address(), command, expected);
+        List<Path> changed = before.differences(DirectoryContent.read(data));
+        if (!changed.isEmpty()) {
+            throw new IOException("Build " + build.name() + " rejected " + data + " but changed " + changed);
+        }
+    }
+
+    public int protocolLevel() throws IOException, InterruptedException {
+        return http.getJson("/status").required("protocolLevel").asInt();
+    }
+
+    /** Returns the committed data entries of a log that was never compacted, as lines of "index payload". */
+    public List<String> readLog() throws IOException, InterruptedException {
+        JsonNode leaderCommitIndex = http.getJson("/status").required("commitIndex");
+        return Transcripts.ofEntries(Json.parseAll(http.get("/log?follow=true&from=1&limit=" + leaderCommitIndex)));
     }
 
     public String id() {

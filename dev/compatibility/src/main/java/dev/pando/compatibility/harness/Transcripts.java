@@ -1,11 +1,20 @@
 package dev.pando.compatibility.harness;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 
 /** Compares what was acknowledged with what was read back. Both are lists of lines, one for each stored item. */
 public final class Transcripts {
     private Transcripts() {}
+
+    /** Returns a line of "index payload" for each data entry, given the JSON of entries with text payloads. */
+    public static List<String> ofEntries(List<JsonNode> entries) {
+        return entries.stream()
+                .filter(entry -> entry.required("kind").asText().equals("data"))
+                .map(entry -> entry.required("index") + " " + entry.required("payload").asText())
+                .toList();
+    }
 
     /** Describes the first difference. An empty list of acknowledgements is a difference too: it proves nothing. */
     public static Optional<String> difference(List<String> acknowledged, List<String> read) {

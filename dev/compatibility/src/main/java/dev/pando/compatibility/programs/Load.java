@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Writes to a cluster until standard input ends. Arguments: {@code log} or {@code map}, and the members' addresses.
+ * Writes to a cluster until standard input ends. Arguments: {@code log} or {@code map}, the number of the first write,
+ * and the members' addresses.
  *
  * <p>Prints "index payload" for each acknowledged write, in the order of submission. In a map, the payload is both key
  * and value, and the index is the value's version. A write that fails ends the process with exit code 1.
@@ -35,13 +36,14 @@ public final class Load {
     private final Function<String, CompletableFuture<Long>> write;
     private long written;
 
-    private Load(Function<String, CompletableFuture<Long>> write) {
+    private Load(Function<String, CompletableFuture<Long>> write, long first) {
         this.write = write;
+        this.written = first;
     }
 
     public static void main(String[] args) throws IOException, InterruptedException {
-        try (PandoClient client = PandoClient.connect(List.of(args).subList(1, args.length), TIMEOUT)) {
-            Load load = new Load(writer(args[0], client));
+        try (PandoClient client = PandoClient.connect(List.of(args).subList(2, args.length), TIMEOUT)) {
+            Load load = new Load(writer(args[0], client), Long.parseLong(args[1]));
             ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
             timer.scheduleWithFixedDelay(load::writeBatch, 0, DELAY_MS, TimeUnit.MILLISECONDS);
             System.in.transferTo(OutputStream.nullOutputStream());

@@ -1,5 +1,6 @@
 package dev.pando.compatibility.upgrade;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Child;
 import dev.pando.compatibility.harness.RunningMember;
@@ -7,6 +8,7 @@ import dev.pando.compatibility.harness.Sandbox;
 import dev.pando.compatibility.harness.Transcripts;
 import dev.pando.compatibility.programs.Load;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,16 +24,19 @@ final class LoadedCluster {
     private static final int MAX_EXTRA_WRITES = 2_000;
 
     private final Sandbox sandbox;
+    private final Build release;
     private final Workload workload;
     private final List<RunningMember> members;
-    private final Child load;
     private final List<String> acknowledged = new ArrayList<>();
+    private Child load;
 
-    private LoadedCluster(Sandbox sandbox, Workload workload, List<RunningMember> members, Child load) {
+    private LoadedCluster(Sandbox sandbox, Build release, Workload workload, List<RunningMember> members)
+            throws IOException {
         this.sandbox = sandbox;
+        this.release = release;
         this.workload = workload;
         this.members = members;
-        this.load = load;
+        this.load = startLoad();
     }
 
     static LoadedCluster start(Sandbox sandbox, Build release, Workload workload)
@@ -48,9 +53,7 @@ final class LoadedCluster {
                     RunningMember.ANY_PORT,
                     concat(command, workload.memberOptions())));
         }
-        List<String> addresses = members.stream().map(RunningMember::address).toList();
-        Child load = sandbox.program(release, Load.class, concat(List.of(workload.target()), addresses));
-        LoadedCluster cluster = new LoadedCluster(sandbox, workload, members, load);
+        LoadedCluster cluster = new LoadedCluster(sandbox, release, workload, members);
         cluster.makeLeader(members.get(SIZE - 1));
         return cluster;
     }
@@ -60,31 +63,91 @@ final class LoadedCluster {
      * that both builds lead followers of the other build.
      */
     void rollTo(Build build, List<String> options) throws IOException, InterruptedException {
-        List<String> command = concat(concat(List.of("resume"), workload.memberOptions()), options);
         for (int i = 0; i < SIZE; i++) {
-            RunningMember stopped = members.get(i);
-            awaitEnoughWrites(stopped);
-            stopped.process().terminate();
-            members.set(i, RunningMember.launch(sandbox, build, stopped.data(), stopped.address(), command));
-            awaitWritesOnAllMembers();
-            makeLeader(members.get(i));
+            awaitEnoughWrites(members.get(i));
+            restart(i, build, options);
         }
     }
 
+    /**
+     * Resumes the load and restarts one member after another without holding the protocol level. Returns once every
+     * member has applied the rise to the highest level of the build.
+     */
+    void upgradeTo(Build build) throws IOException, InterruptedException {
+        load = startLoad();
+        for (int i = 0; i < SIZE; i++) {
+            restart(i, build, List.of());
+        }
+        long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
+        while (!isAtHighestLevel()) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new IOException(members.get(SIZE - 1).process().describe("did not raise the protocol level"));
+            }
+            awaitWritesOnAllMembers();
+        }
+        awaitWritesOnAllMembers();
+    }
+
     int protocolLevel() throws IOException, InterruptedException {
-        return members.get(0)
-                .http()
-                .getJson("/status")
-                .required("protocolLevel")
-                .asInt();
+        return members.get(0).protocolLevel();
+    }
+
+    /** Fails unless every member reports the workload's state machines. */
+    void expectCatalog() throws IOException, InterruptedException {
+        for (RunningMember member : members) {
+            List<String> listed = new ArrayList<>();
+            for (JsonNode machine : member.http().getJson("/status?local=true").at("/machines/details")) {
+                listed.add(machine.required("name").asText() + " " + machine.required("kind").asText() + " "
+                        + machine.required("state").asText());
+            }
+            if (!listed.equals(workload.catalog())) {
+                throw new IOException(member.process().describe("lists " + listed + ", not " + workload.catalog()));
+            }
+        }
+    }
+
+    /**
+     * Uses the cluster with a build's CLI and library. The load has stopped.
+     *
+     * @return the backup that the client took last
+     */
+    Path visitWith(Build build) throws IOException, InterruptedException {
+        Client client = new Client(sandbox, build, members.get(0));
+        client.expectRoster(members);
+        client.transferLeadership(members.get(1));
+        String write = workload.writeAndRead(client, acknowledged);
+        acknowledged.add(write);
+        awaitOnAllMembers(write);
+        return client.backup();
+    }
+
+    /** Stops a member, and fails unless the release then rejects its data without changing it. */
+    void expectNoRollback() throws IOException, InterruptedException {
+        RunningMember member = members.get(0);
+        member.process().terminate();
+        member.expectRejectedResume(sandbox, release, workload.memberOptions(), "protocol level");
+    }
+
+    /** Returns a problem unless a build restores exactly the acknowledged writes from a backup. */
+    List<String> restoreAndCompare(Build build, Path backup) throws IOException, InterruptedException {
+        List<String> command = concat(List.of("start", "--restore", backup.toString()), workload.memberOptions());
+        RunningMember restored = RunningMember.launch(
+                sandbox, build, sandbox.path("restored-" + build.name()), RunningMember.ANY_PORT, command);
+        List<String> problems = compare(List.of(restored));
+        restored.process().kill();
+        return problems;
     }
 
     /** Returns a problem for each member that does not hold exactly the acknowledged writes, in their order. */
     List<String> stopLoadAndCompare() throws IOException, InterruptedException {
         acknowledged.addAll(load.finishSuccessfully());
+        return compare(members);
+    }
+
+    private List<String> compare(List<RunningMember> readers) throws IOException, InterruptedException {
         List<String> problems = new ArrayList<>();
-        for (RunningMember member : members) {
-            Transcripts.difference(acknowledged, workload.read(member.http()))
+        for (RunningMember member : readers) {
+            Transcripts.difference(acknowledged, workload.read(member))
                     .ifPresent(difference -> problems.add(member.data().getFileName() + ": " + difference));
         }
         return problems;
@@ -92,6 +155,31 @@ final class LoadedCluster {
 
     int acknowledgedWrites() {
         return acknowledged.size();
+    }
+
+    private Child startLoad() throws IOException {
+        List<String> addresses = members.stream().map(RunningMember::address).toList();
+        List<String> arguments = List.of(workload.target(), Integer.toString(acknowledged.size()));
+        return sandbox.program(release, Load.class, concat(arguments, addresses));
+    }
+
+    private void restart(int position, Build build, List<String> options) throws IOException, InterruptedException {
+        List<String> command = concat(concat(List.of("resume"), workload.memberOptions()), options);
+        RunningMember stopped = members.get(position);
+        stopped.process().terminate();
+        members.set(position, RunningMember.launch(sandbox, build, stopped.data(), stopped.address(), command));
+        awaitWritesOnAllMembers();
+        makeLeader(members.get(position));
+    }
+
+    private boolean isAtHighestLevel() throws IOException, InterruptedException {
+        JsonNode status = members.get(0).http().getJson("/status");
+        for (JsonNode member : status.required("members")) {
+            if (!member.path("protocolLevel").equals(status.required("protocolLevel"))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void awaitEnoughWrites(RunningMember member) throws IOException, InterruptedException {
@@ -115,8 +203,12 @@ final class LoadedCluster {
         for (int i = 0; i < WRITES_PER_STEP; i++) {
             acknowledged.add(load.line());
         }
+        awaitOnAllMembers(acknowledged.get(acknowledged.size() - 1));
+    }
+
+    private void awaitOnAllMembers(String write) throws IOException, InterruptedException {
         for (RunningMember member : members) {
-            workload.awaitWrite(member.http(), acknowledged.get(acknowledged.size() - 1));
+            workload.awaitWrite(member.http(), write);
         }
     }
 

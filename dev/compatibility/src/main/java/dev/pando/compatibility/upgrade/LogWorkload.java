@@ -1,9 +1,14 @@
 package dev.pando.compatibility.upgrade;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.compatibility.harness.Http;
 import dev.pando.compatibility.harness.Json;
+import dev.pando.compatibility.harness.RunningMember;
+import dev.pando.compatibility.harness.Transcripts;
+import dev.pando.compatibility.programs.Load;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Appends to a raw log, which is never compacted, so that a lost, duplicated or reordered append stays visible. */
@@ -29,12 +34,25 @@ public final class LogWorkload implements Workload {
     }
 
     @Override
-    public List<String> read(Http member) throws IOException, InterruptedException {
-        JsonNode leaderCommitIndex = member.getJson("/status").required("commitIndex");
-        return Json.parseAll(member.get("/log?follow=true&from=1&limit=" + leaderCommitIndex)).stream()
-                .filter(entry -> entry.required("kind").asText().equals("data"))
-                .map(entry -> entry.required("index") + " "
-                        + entry.required("payload").asText())
-                .toList();
+    public List<String> read(RunningMember member) throws IOException, InterruptedException {
+        return member.readLog();
+    }
+
+    @Override
+    public List<String> catalog() {
+        return List.of();
+    }
+
+    @Override
+    public String writeAndRead(Client client, List<String> acknowledged) throws IOException, InterruptedException {
+        String payload = Load.payload(acknowledged.size());
+        Path input = Files.writeString(client.file("input"), payload + "\n");
+        String write = client.pando("append", input.toString()).strip() + " " + payload;
+        awaitWrite(client.member().http(), write);
+
+        List<String> expected = new ArrayList<>(acknowledged);
+        expected.add(write);
+        client.expect("tail", expected, Transcripts.ofEntries(Json.parseAll(client.pando("tail", "--json"))));
+        return write;
     }
 }

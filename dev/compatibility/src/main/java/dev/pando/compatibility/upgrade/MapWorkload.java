@@ -1,7 +1,9 @@
 package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Http;
+import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.programs.Load;
+import dev.pando.compatibility.programs.MapClient;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -35,14 +37,28 @@ public final class MapWorkload implements Workload {
     }
 
     @Override
-    public List<String> read(Http member) throws IOException, InterruptedException {
-        long size = member.getJson("/map").required("size").asLong();
+    public List<String> read(RunningMember member) throws IOException, InterruptedException {
+        long size = member.http().getJson("/map").required("size").asLong();
         List<String> writes = new ArrayList<>();
         for (long number = 0; number < size; number++) {
-            HttpResponse<String> value = member.send("GET", "/map/" + Load.payload(number) + "?consistency=local", "");
+            HttpResponse<String> value = member.http().send("GET", "/map/" + Load.payload(number) + "?consistency=local", "");
             String version = value.headers().firstValue("ETag").orElse("no version");
             writes.add(version.replace("\"", "") + " " + value.body());
         }
         return writes;
+    }
+
+    @Override
+    public List<String> catalog() {
+        return List.of(Load.MAP_NAME + " pando/map running");
+    }
+
+    @Override
+    public String writeAndRead(Client client, List<String> acknowledged) throws IOException, InterruptedException {
+        RunningMember member = client.member();
+        boolean hasCatalog = member.protocolLevel() >= RunningMember.CATALOG_LEVEL;
+        return client.program(
+                        MapClient.class, member.address(), Load.payload(acknowledged.size()), Boolean.toString(hasCatalog))
+                .strip();
     }
 }

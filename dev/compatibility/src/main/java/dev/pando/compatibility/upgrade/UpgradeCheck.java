@@ -2,12 +2,16 @@ package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
+import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Upgrades a cluster of the release member by member under load, with the protocol level held, and rolls it back. */
+/**
+ * Upgrades a cluster of the release member by member under load, with the protocol level held, rolls it back, and then
+ * upgrades it permanently. Each build's client uses the cluster while the other build runs it.
+ */
 public final class UpgradeCheck implements Check {
     private final Workload workload;
 
@@ -19,17 +23,30 @@ public final class UpgradeCheck implements Check {
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         LoadedCluster cluster = LoadedCluster.start(sandbox, release, workload);
         int level = cluster.protocolLevel();
-        List<String> problems = new ArrayList<>();
 
         cluster.rollTo(current, List.of("--max-protocol-level", Integer.toString(level)));
-        int upgradedLevel = cluster.protocolLevel();
-        if (upgradedLevel != level) {
-            problems.add("the protocol level was held at " + level + " but rose to " + upgradedLevel);
-        } else {
-            cluster.rollTo(release, List.of());
+        int heldLevel = cluster.protocolLevel();
+        if (heldLevel != level) {
+            throw new IOException("The protocol level was held at " + level + " but rose to " + heldLevel);
         }
+        cluster.rollTo(release, List.of());
+        List<String> problems = new ArrayList<>(cluster.stopLoadAndCompare());
+        problems.addAll(cluster.restoreAndCompare(release, cluster.visitWith(current)));
 
+        cluster.upgradeTo(current);
         problems.addAll(cluster.stopLoadAndCompare());
-        return new Result(cluster.acknowledgedWrites() + " acknowledged writes at protocol level " + level, problems);
+        int upgradedLevel = cluster.protocolLevel();
+        if (upgradedLevel < RunningMember.CATALOG_LEVEL) {
+            problems.add("the protocol level is " + upgradedLevel + " after the upgrade");
+        }
+        cluster.expectCatalog();
+        problems.addAll(cluster.restoreAndCompare(current, cluster.visitWith(release)));
+        if (upgradedLevel > level) {
+            cluster.expectNoRollback();
+        }
+        return new Result(
+                "%d acknowledged writes, from protocol level %d to %d"
+                        .formatted(cluster.acknowledgedWrites(), level, upgradedLevel),
+                problems);
     }
 }

@@ -1,6 +1,7 @@
 package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Http;
+import dev.pando.compatibility.harness.RunningMember;
 import java.io.IOException;
 import java.util.List;
 
@@ -19,5 +20,16 @@ public interface Workload {
     boolean needsMoreWrites(Http member) throws IOException, InterruptedException;
 
     /** Reads all writes from the member's own state, in order. The load has stopped. */
-    List<String> read(Http member) throws IOException, InterruptedException;
+    List<String> read(RunningMember member) throws IOException, InterruptedException;
+
+    /** The state machines that the catalog must list, as lines of "name kind state". */
+    List<String> catalog();
+
+    /**
+     * Writes once more and reads the result, with the client of a build. The load has stopped.
+     *
+     * @param acknowledged all earlier writes
+     * @return the new write
+     */
+    String writeAndRead(Client client, List<String> acknowledged) throws IOException, InterruptedException;
 }

@@ -1,0 +1,65 @@
+package dev.pando.compatibility.programs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.Entry;
+import dev.pando.Listener;
+import dev.pando.PandoClient;
+import dev.pando.RaftException;
+import dev.pando.recipes.ReplicatedMap;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Puts one key into the map of {@link Load}, reads it back, and prints "version value". Arguments: a member's address,
+ * the key, and whether the cluster has a catalog. With a catalog, the program first makes mistakes that must fail only
+ * themselves, and tails the log past the entries that older clusters do not write.
+ */
+public final class MapClient {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private MapClient() {}
+
+    public static void main(String[] args) {
+        List<String> via = List.of(args[0]);
+        String key = args[1];
+        byte[] value = key.getBytes(UTF_8);
+        try (PandoClient client = PandoClient.connect(via, TIMEOUT)) {
+            ReplicatedMap map = ReplicatedMap.of(client, Load.MAP_NAME);
+            if (Boolean.parseBoolean(args[2])) {
+                long from = client.status().commitIndex();
+                expectFailure("no state machine", () -> ReplicatedMap.of(client, "unknown").put(key, value));
+                // A rejected raw append closes an older client.
+                try (PandoClient other = PandoClient.connect(via, TIMEOUT)) {
+                    expectFailure("belongs to its state machines", () -> other.append(value));
+                }
+                map.put("expiring", value, 1);
+                awaitTimer(client, from);
+            }
+            long version = map.put(key, value);
+            System.out.println(version + " " + new String(map.get(key).orElseThrow().bytes(), UTF_8));
+        }
+    }
+
+    private static void expectFailure(String expected, Runnable mistake) {
+        try {
+            mistake.run();
+        } catch (RaftException | IllegalArgumentException e) {
+            if (!String.valueOf(e.getMessage()).contains(expected)) {
+                throw new IllegalStateException("A call failed without mentioning '" + expected + "': " + e, e);
+            }
+            System.err.println("As expected: " + e);
+            return;
+        }
+        throw new IllegalStateException("A call succeeded, but should have failed with '" + expected + "'.");
+    }
+
+    private static void awaitTimer(PandoClient client, long from) {
+        try (Listener tail = client.tail(from, true)) {
+            Entry entry = tail.next();
+            while (entry.kind() != Entry.Kind.NOOP || entry.machine() == 0) {
+                entry = tail.next();
+            }
+        }
+    }
+}
