@@ -63,7 +63,8 @@ public final class Child {
     public String awaitFailure() throws IOException, InterruptedException {
         Optional<String> line = poll();
         if (line.isPresent() || exitCode() == 0) {
-            throw failure("should have failed, but " + line.map(text -> "printed " + text).orElse("exited with 0"));
+            throw failure("should have failed, but "
+                    + line.map(text -> "printed " + text).orElse("exited with 0"));
         }
         return errorOutput();
     }
@@ -142,10 +143,8 @@ public final class Child {
 
     /** Describes a failure and quotes the end of the log, since a CI report may be all that is left of the run. */
     public String describe(String what) throws IOException {
-        List<String> lines = errorOutput()
-                .lines()
-                .filter(line -> !line.startsWith("\t"))
-                .toList();
+        List<String> lines =
+                errorOutput().lines().filter(line -> !line.startsWith("\t")).toList();
         String tail = lines.stream()
                 .skip(Math.max(0, lines.size() - QUOTED_LOG_LINES))
                 .map(line -> "\n      " + line)

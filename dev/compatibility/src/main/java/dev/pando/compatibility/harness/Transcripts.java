@@ -12,7 +12,8 @@ public final class Transcripts {
     public static List<String> ofEntries(List<JsonNode> entries) {
         return entries.stream()
                 .filter(entry -> entry.required("kind").asText().equals("data"))
-                .map(entry -> entry.required("index") + " " + entry.required("payload").asText())
+                .map(entry -> entry.required("index") + " "
+                        + entry.required("payload").asText())
                 .toList();
     }
 

@@ -45,7 +45,9 @@ public final class MixedLogCheck implements Check {
                 .filter(line -> !line.contains(MAP_VALUE))
                 .toList();
         Optional<String> difference = Transcripts.difference(acknowledged, read);
-        return new Result(acknowledged.size() + " acknowledged appends", difference.stream().toList());
+        return new Result(
+                acknowledged.size() + " acknowledged appends",
+                difference.stream().toList());
     }
 
     private static RunningMember restart(Sandbox sandbox, Build build, RunningMember member, String... command)

@@ -28,7 +28,8 @@ public final class MapClient {
             ReplicatedMap map = ReplicatedMap.of(client, Load.MAP_NAME);
             if (Boolean.parseBoolean(args[2])) {
                 long from = client.status().commitIndex();
-                expectFailure("no state machine", () -> ReplicatedMap.of(client, "unknown").put(key, value));
+                expectFailure("no state machine", () -> ReplicatedMap.of(client, "unknown")
+                        .put(key, value));
                 // A rejected raw append closes an older client.
                 try (PandoClient other = PandoClient.connect(via, TIMEOUT)) {
                     expectFailure("belongs to its state machines", () -> other.append(value));
@@ -37,7 +38,8 @@ public final class MapClient {
                 awaitTimer(client, from);
             }
             long version = map.put(key, value);
-            System.out.println(version + " " + new String(map.get(key).orElseThrow().bytes(), UTF_8));
+            System.out.println(
+                    version + " " + new String(map.get(key).orElseThrow().bytes(), UTF_8));
         }
     }
 

@@ -23,7 +23,8 @@ public record Client(Sandbox sandbox, Build build, RunningMember member) {
         for (String command : List.of("status", "members")) {
             List<String> listed = new ArrayList<>();
             for (JsonNode each : Json.parse(pando(command, "--json")).required("members")) {
-                listed.add(each.required("id").asText() + " " + each.required("address").asText());
+                listed.add(each.required("id").asText() + " "
+                        + each.required("address").asText());
             }
             expect(command, expected, listed.stream().sorted().toList());
         }
@@ -31,7 +32,10 @@ public record Client(Sandbox sandbox, Build build, RunningMember member) {
 
     void transferLeadership(RunningMember target) throws IOException, InterruptedException {
         JsonNode result = Json.parse(pando("transfer", "--json", target.id()));
-        expect("transfer", List.of(target.id()), List.of(result.required("leader").asText()));
+        expect(
+                "transfer",
+                List.of(target.id()),
+                List.of(result.required("leader").asText()));
     }
 
     Path backup() throws IOException, InterruptedException {
@@ -49,7 +53,8 @@ public record Client(Sandbox sandbox, Build build, RunningMember member) {
 
     /** Runs one of the gate's programs, and returns its output. */
     String program(Class<?> main, String... arguments) throws IOException, InterruptedException {
-        return String.join("\n", sandbox.program(build, main, List.of(arguments)).finishSuccessfully());
+        return String.join(
+                "\n", sandbox.program(build, main, List.of(arguments)).finishSuccessfully());
     }
 
     Path file(String name) {

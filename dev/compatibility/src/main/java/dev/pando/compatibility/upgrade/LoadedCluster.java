@@ -97,7 +97,8 @@ final class LoadedCluster {
         for (RunningMember member : members) {
             List<String> listed = new ArrayList<>();
             for (JsonNode machine : member.http().getJson("/status?local=true").at("/machines/details")) {
-                listed.add(machine.required("name").asText() + " " + machine.required("kind").asText() + " "
+                listed.add(machine.required("name").asText() + " "
+                        + machine.required("kind").asText() + " "
                         + machine.required("state").asText());
             }
             if (!listed.equals(workload.catalog())) {
@@ -109,16 +110,17 @@ final class LoadedCluster {
     /**
      * Uses the cluster with a build's CLI and library. The load has stopped.
      *
-     * @return the backup that the client took last
+     * @param restorer the build that restores the client's backup
+     * @return a problem unless the backup holds exactly the acknowledged writes
      */
-    Path visitWith(Build build) throws IOException, InterruptedException {
+    List<String> visitWith(Build build, Build restorer) throws IOException, InterruptedException {
         Client client = new Client(sandbox, build, members.get(0));
         client.expectRoster(members);
         client.transferLeadership(members.get(1));
         String write = workload.writeAndRead(client, acknowledged);
         acknowledged.add(write);
         awaitOnAllMembers(write);
-        return client.backup();
+        return workload.allowsBackup() ? restoreAndCompare(restorer, client.backup()) : List.of();
     }
 
     /** Stops a member, and fails unless the release then rejects its data without changing it. */
@@ -126,16 +128,6 @@ final class LoadedCluster {
         RunningMember member = members.get(0);
         member.process().terminate();
         member.expectRejectedResume(sandbox, release, workload.memberOptions(), "protocol level");
-    }
-
-    /** Returns a problem unless a build restores exactly the acknowledged writes from a backup. */
-    List<String> restoreAndCompare(Build build, Path backup) throws IOException, InterruptedException {
-        List<String> command = concat(List.of("start", "--restore", backup.toString()), workload.memberOptions());
-        RunningMember restored = RunningMember.launch(
-                sandbox, build, sandbox.path("restored-" + build.name()), RunningMember.ANY_PORT, command);
-        List<String> problems = compare(List.of(restored));
-        restored.process().kill();
-        return problems;
     }
 
     /** Returns a problem for each member that does not hold exactly the acknowledged writes, in their order. */
@@ -147,7 +139,7 @@ final class LoadedCluster {
     private List<String> compare(List<RunningMember> readers) throws IOException, InterruptedException {
         List<String> problems = new ArrayList<>();
         for (RunningMember member : readers) {
-            Transcripts.difference(acknowledged, workload.read(member))
+            Transcripts.difference(acknowledged, workload.read(new Client(sandbox, release, member)))
                     .ifPresent(difference -> problems.add(member.data().getFileName() + ": " + difference));
         }
         return problems;
@@ -155,6 +147,15 @@ final class LoadedCluster {
 
     int acknowledgedWrites() {
         return acknowledged.size();
+    }
+
+    private List<String> restoreAndCompare(Build build, Path backup) throws IOException, InterruptedException {
+        List<String> command = concat(List.of("start", "--restore", backup.toString()), workload.memberOptions());
+        RunningMember restored = RunningMember.launch(
+                sandbox, build, sandbox.path("restored-" + build.name()), RunningMember.ANY_PORT, command);
+        List<String> problems = compare(List.of(restored));
+        restored.process().kill();
+        return problems;
     }
 
     private Child startLoad() throws IOException {

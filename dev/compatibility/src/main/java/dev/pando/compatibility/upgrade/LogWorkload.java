@@ -2,7 +2,6 @@ package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Http;
 import dev.pando.compatibility.harness.Json;
-import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Transcripts;
 import dev.pando.compatibility.programs.Load;
 import java.io.IOException;
@@ -34,8 +33,13 @@ public final class LogWorkload implements Workload {
     }
 
     @Override
-    public List<String> read(RunningMember member) throws IOException, InterruptedException {
-        return member.readLog();
+    public List<String> read(Client client) throws IOException, InterruptedException {
+        return client.member().readLog();
+    }
+
+    @Override
+    public boolean allowsBackup() {
+        return true;
     }
 
     @Override

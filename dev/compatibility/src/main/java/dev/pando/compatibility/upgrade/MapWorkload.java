@@ -4,9 +4,8 @@ import dev.pando.compatibility.harness.Http;
 import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.programs.Load;
 import dev.pando.compatibility.programs.MapClient;
+import dev.pando.compatibility.programs.MapReader;
 import java.io.IOException;
-import java.net.http.HttpResponse;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Puts into a map that is compacted often, so that each build has to restore snapshots that the other build wrote. */
@@ -37,15 +36,15 @@ public final class MapWorkload implements Workload {
     }
 
     @Override
-    public List<String> read(RunningMember member) throws IOException, InterruptedException {
-        long size = member.http().getJson("/map").required("size").asLong();
-        List<String> writes = new ArrayList<>();
-        for (long number = 0; number < size; number++) {
-            HttpResponse<String> value = member.http().send("GET", "/map/" + Load.payload(number) + "?consistency=local", "");
-            String version = value.headers().firstValue("ETag").orElse("no version");
-            writes.add(version.replace("\"", "") + " " + value.body());
-        }
-        return writes;
+    public List<String> read(Client client) throws IOException, InterruptedException {
+        return client.program(MapReader.class, client.member().address())
+                .lines()
+                .toList();
+    }
+
+    @Override
+    public boolean allowsBackup() {
+        return false;
     }
 
     @Override
@@ -58,7 +57,10 @@ public final class MapWorkload implements Workload {
         RunningMember member = client.member();
         boolean hasCatalog = member.protocolLevel() >= RunningMember.CATALOG_LEVEL;
         return client.program(
-                        MapClient.class, member.address(), Load.payload(acknowledged.size()), Boolean.toString(hasCatalog))
+                        MapClient.class,
+                        member.address(),
+                        Load.payload(acknowledged.size()),
+                        Boolean.toString(hasCatalog))
                 .strip();
     }
 }

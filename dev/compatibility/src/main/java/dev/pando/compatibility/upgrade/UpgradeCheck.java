@@ -31,7 +31,7 @@ public final class UpgradeCheck implements Check {
         }
         cluster.rollTo(release, List.of());
         List<String> problems = new ArrayList<>(cluster.stopLoadAndCompare());
-        problems.addAll(cluster.restoreAndCompare(release, cluster.visitWith(current)));
+        problems.addAll(cluster.visitWith(current, release));
 
         cluster.upgradeTo(current);
         problems.addAll(cluster.stopLoadAndCompare());
@@ -40,7 +40,7 @@ public final class UpgradeCheck implements Check {
             problems.add("the protocol level is " + upgradedLevel + " after the upgrade");
         }
         cluster.expectCatalog();
-        problems.addAll(cluster.restoreAndCompare(current, cluster.visitWith(release)));
+        problems.addAll(cluster.visitWith(release, current));
         if (upgradedLevel > level) {
             cluster.expectNoRollback();
         }

@@ -1,7 +1,6 @@
 package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Http;
-import dev.pando.compatibility.harness.RunningMember;
 import java.io.IOException;
 import java.util.List;
 
@@ -19,8 +18,11 @@ public interface Workload {
     /** Whether the member has yet to store something that the next build should be tested on. */
     boolean needsMoreWrites(Http member) throws IOException, InterruptedException;
 
-    /** Reads all writes from the member's own state, in order. The load has stopped. */
-    List<String> read(RunningMember member) throws IOException, InterruptedException;
+    /** Reads all writes from the own state of the client's member, in order. The load has stopped. */
+    List<String> read(Client client) throws IOException, InterruptedException;
+
+    /** Whether the log stays complete, which a backup requires. */
+    boolean allowsBackup();
 
     /** The state machines that the catalog must list, as lines of "name kind state". */
     List<String> catalog();
