@@ -1,10 +1,11 @@
 package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Http;
+import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.programs.Load;
+import dev.pando.compatibility.programs.MapClient;
+import dev.pando.compatibility.programs.MapReader;
 import java.io.IOException;
-import java.net.http.HttpResponse;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Puts into a map that is compacted often, so that each build has to restore snapshots that the other build wrote. */
@@ -35,14 +36,31 @@ public final class MapWorkload implements Workload {
     }
 
     @Override
-    public List<String> read(Http member) throws IOException, InterruptedException {
-        long size = member.getJson("/map").required("size").asLong();
-        List<String> writes = new ArrayList<>();
-        for (long number = 0; number < size; number++) {
-            HttpResponse<String> value = member.send("GET", "/map/" + Load.payload(number) + "?consistency=local", "");
-            String version = value.headers().firstValue("ETag").orElse("no version");
-            writes.add(version.replace("\"", "") + " " + value.body());
-        }
-        return writes;
+    public List<String> read(Client client) throws IOException, InterruptedException {
+        return client.program(MapReader.class, client.member().address())
+                .lines()
+                .toList();
+    }
+
+    @Override
+    public boolean allowsBackup() {
+        return false;
+    }
+
+    @Override
+    public List<String> catalog() {
+        return List.of(Load.MAP_NAME + " pando/map running");
+    }
+
+    @Override
+    public String writeAndRead(Client client, List<String> acknowledged) throws IOException, InterruptedException {
+        RunningMember member = client.member();
+        boolean hasCatalog = member.protocolLevel() >= RunningMember.CATALOG_LEVEL;
+        return client.program(
+                        MapClient.class,
+                        member.address(),
+                        Load.payload(acknowledged.size()),
+                        Boolean.toString(hasCatalog))
+                .strip();
     }
 }

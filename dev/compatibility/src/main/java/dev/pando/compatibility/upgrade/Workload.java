@@ -18,6 +18,20 @@ public interface Workload {
     /** Whether the member has yet to store something that the next build should be tested on. */
     boolean needsMoreWrites(Http member) throws IOException, InterruptedException;
 
-    /** Reads all writes from the member's own state, in order. The load has stopped. */
-    List<String> read(Http member) throws IOException, InterruptedException;
+    /** Reads all writes from the own state of the client's member, in order. The load has stopped. */
+    List<String> read(Client client) throws IOException, InterruptedException;
+
+    /** Whether the log stays complete, which a backup requires. */
+    boolean allowsBackup();
+
+    /** The state machines that the catalog must list, as lines of "name kind state". */
+    List<String> catalog();
+
+    /**
+     * Writes once more and reads the result, with the client of a build. The load has stopped.
+     *
+     * @param acknowledged all earlier writes
+     * @return the new write
+     */
+    String writeAndRead(Client client, List<String> acknowledged) throws IOException, InterruptedException;
 }
