@@ -1,8 +1,7 @@
 package dev.pando;
 
-import java.nio.charset.StandardCharsets;
+import dev.pando.internal.MachineIds;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 
 /**
  * Identifies a state machine and defines how its commands and results are encoded. The code that registers the state
@@ -17,12 +16,13 @@ import java.util.zip.CRC32C;
  */
 public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results, String kind) {
     private static final int MAX_NAME = 100;
-    private static final int IDS = 0xffff;
 
     /** The id reserved for Pando's built-in state machine. */
-    static final int OPERATOR_ID = id("pando/operator");
+    static final int OPERATOR_ID = MachineIds.of("pando/operator");
 
     public MachineType {
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(kind, "kind");
         if (name.isBlank() || name.length() > MAX_NAME) {
             throw new IllegalArgumentException(
                     "A state machine name must have 1 to " + MAX_NAME + " characters, but was '" + name + "'.");
@@ -45,13 +45,7 @@ public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results
      * machines of a member must have distinct ids.
      */
     public int id() {
-        return id(name);
-    }
-
-    private static int id(String name) {
-        CRC32C crc = new CRC32C();
-        crc.update(name.getBytes(StandardCharsets.UTF_8));
-        return (int) (crc.getValue() % IDS) + 1;
+        return MachineIds.of(name);
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.pando.transport.TlsOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -166,7 +167,11 @@ public final class RaftOptions {
         return MemberLauncher.restore(this, listen, new BackupReader.Source() {
             @Override
             public InputStream open() throws IOException {
-                return Files.newInputStream(backup);
+                try {
+                    return Files.newInputStream(backup);
+                } catch (NoSuchFileException e) {
+                    throw new IOException("The backup " + backup + " does not exist. Check its path.", e);
+                }
             }
 
             @Override
@@ -380,7 +385,11 @@ public final class RaftOptions {
      *     5 bytes extra for each
      */
     public <C, R> RaftOptions machine(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {
+        Objects.requireNonNull(type, "type");
         for (RegisteredMachine<?, ?> other : machines) {
+            require(
+                    !other.type().name().equals(type.name()),
+                    "State machine '" + type.name() + "' is already registered. Register each name once.");
             require(
                     other.type().id() != type.id(),
                     "State machine '" + other.type().name() + "' is already registered, and '" + type.name()

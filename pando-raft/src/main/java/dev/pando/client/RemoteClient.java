@@ -285,12 +285,12 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void remove(MemberId member) {
-        awaitAdminOperation(AdminOperation.removal(Objects.requireNonNull(member)));
+        awaitAdminOperation(AdminOperation.removal(Objects.requireNonNull(member, "member")));
     }
 
     @Override
     public CompletableFuture<Void> removeAsync(MemberId member) {
-        Objects.requireNonNull(member);
+        Objects.requireNonNull(member, "member");
         return runAdmin(AdminOperation.removal(member));
     }
 
@@ -318,12 +318,12 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void reconfigure(Reconfiguration wanted) {
-        awaitAdminOperation(AdminOperation.reconfiguration(Objects.requireNonNull(wanted)));
+        awaitAdminOperation(AdminOperation.reconfiguration(Objects.requireNonNull(wanted, "wanted")));
     }
 
     @Override
     public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
-        Objects.requireNonNull(wanted);
+        Objects.requireNonNull(wanted, "wanted");
         return runAdmin(AdminOperation.reconfiguration(wanted));
     }
 
@@ -334,7 +334,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public void transferLeadership(MemberId target) {
-        awaitAdminOperation(AdminOperation.transfer(Objects.requireNonNull(target)));
+        awaitAdminOperation(AdminOperation.transfer(Objects.requireNonNull(target, "target")));
     }
 
     @Override
@@ -344,7 +344,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
-        Objects.requireNonNull(target);
+        Objects.requireNonNull(target, "target");
         return runAdmin(AdminOperation.transfer(target));
     }
 

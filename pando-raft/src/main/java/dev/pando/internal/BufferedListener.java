@@ -151,7 +151,8 @@ public final class BufferedListener implements Listener {
 
     @Override
     public Optional<Entry> poll(Duration timeout) {
-        return Optional.ofNullable(await(TimeUnit.NANOSECONDS.convert(timeout), false));
+        return Optional.ofNullable(
+                await(TimeUnit.NANOSECONDS.convert(Objects.requireNonNull(timeout, "timeout")), false));
     }
 
     @Override

@@ -6,8 +6,10 @@ import dev.pando.Codec;
 import dev.pando.CommandRejectedException;
 import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +98,8 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
      * Decodes an outcome.
      *
      * @throws MachineHaltedException if the bytes report a halt
-     * @throws IllegalArgumentException if the bytes are not an encoded outcome, or the codec rejects them
+     * @throws IllegalArgumentException if the bytes are not an encoded outcome
+     * @throws OutcomeUnknownException if the codec cannot decode the result
      */
     public static <R> CommandOutcome<R> decode(byte[] encoded, Codec<R> codec) {
         MachineHaltedException halted = haltIn(encoded);
@@ -109,8 +112,17 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
         }
         byte[] content = Arrays.copyOfRange(encoded, 1, encoded.length);
         return encoded[0] == RESULT
-                ? new CommandOutcome<>(codec.decode(content), null)
+                ? new CommandOutcome<>(decodeResult(content, codec), null)
                 : new CommandOutcome<>(null, new String(content, UTF_8), encoded[0] == NOT_DONE);
+    }
+
+    private static <R> R decodeResult(byte[] content, Codec<R> codec) {
+        try {
+            return Objects.requireNonNull(codec.decode(content), "The codec returned no value.");
+        } catch (Exception | Error e) {
+            throw new OutcomeUnknownException(
+                    "The command took effect once, so do not retry it, but its result could not be decoded: " + e, e);
+        }
     }
 
     /**

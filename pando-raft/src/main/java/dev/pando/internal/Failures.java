@@ -2,6 +2,8 @@ package dev.pando.internal;
 
 import dev.pando.ClosedException;
 import dev.pando.RaftException;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Describes exceptions in error messages. */
@@ -37,5 +39,19 @@ public final class Failures {
         return reason == null
                 ? new ClosedException(message)
                 : new ClosedException(withStopCause(message, reason), reason);
+    }
+
+    /**
+     * Runs application code that declares no checked exception. Other JVM languages can throw one anyway; it is wrapped,
+     * so that an {@code IOException} is not taken for a failure of the member's disk.
+     */
+    public static <T extends @Nullable Object> T callApplication(Supplier<T> code) {
+        try {
+            return code.get();
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new UndeclaredThrowableException(e, "The application's code threw " + e);
+        }
     }
 }

@@ -30,6 +30,9 @@ public sealed interface Packet {
      * @param kind empty if the state machine's type states none
      */
     record MachineRef(String name, String kind) {
+        /** The target of a raw append whose sender understands a {@link CommandResults} that rejects it. */
+        public static final MachineRef RAW = new MachineRef("", "");
+
         /** The most state machines in one packet. Their ids are distinct and have 16 bits. */
         public static final int MAX_MACHINES = 0xffff;
     }

@@ -17,7 +17,7 @@ public sealed interface Change {
      */
     record AddLearner(Server server) implements Change {
         public AddLearner {
-            Objects.requireNonNull(server);
+            Objects.requireNonNull(server, "server");
         }
 
         @Override
@@ -33,7 +33,7 @@ public sealed interface Change {
      */
     record AddReplica(Server server) implements Change {
         public AddReplica {
-            Objects.requireNonNull(server);
+            Objects.requireNonNull(server, "server");
         }
 
         @Override
@@ -45,21 +45,21 @@ public sealed interface Change {
     /** Makes a read replica or a learner a voter. The leader promotes learners automatically once they catch up. */
     record Promote(MemberId member) implements Change {
         public Promote {
-            Objects.requireNonNull(member);
+            Objects.requireNonNull(member, "member");
         }
     }
 
     /** Makes a voter (including the leader, §4.2.2) or a learner a read replica. */
     record Demote(MemberId member) implements Change {
         public Demote {
-            Objects.requireNonNull(member);
+            Objects.requireNonNull(member, "member");
         }
     }
 
     /** Removes a member, which may be the leader (§4.2.2). Its id cannot be used again. */
     record Remove(MemberId member) implements Change {
         public Remove {
-            Objects.requireNonNull(member);
+            Objects.requireNonNull(member, "member");
         }
     }
 }

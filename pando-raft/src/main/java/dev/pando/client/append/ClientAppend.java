@@ -5,6 +5,8 @@ import dev.pando.EntryTooLargeException;
 import dev.pando.RaftException;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.InflightWindow;
+import dev.pando.transport.Packet;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -33,7 +35,7 @@ public class ClientAppend implements InflightWindow.Item {
     }
 
     private ClientAppend(byte[] payload, boolean isPrivate, CompletableFuture<Appended> result) {
-        this.payload = payload;
+        this.payload = Objects.requireNonNull(payload, "payload");
         this.result = result;
         this.isPrivate = isPrivate;
     }
@@ -66,6 +68,11 @@ public class ClientAppend implements InflightWindow.Item {
     @Override
     public int machine() {
         return 0;
+    }
+
+    @Override
+    public Packet.MachineRef target() {
+        return Packet.MachineRef.RAW;
     }
 
     public void fail(RaftException why) {

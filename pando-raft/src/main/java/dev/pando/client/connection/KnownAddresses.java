@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ public final class KnownAddresses {
             throw new IllegalArgumentException("At least one member address is required, as HOST:PORT.");
         }
         this.configured = configured.stream()
-                .map(Address::parse)
+                .map(address -> Address.parse(Objects.requireNonNull(address, "address")))
                 .map(Address::toString)
                 .distinct()
                 .toList();

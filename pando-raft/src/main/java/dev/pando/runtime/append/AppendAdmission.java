@@ -159,7 +159,7 @@ final class AppendAdmission {
                     unusable != null ? unusable.detail() : validator.checkPayload(append.machine(), fresh.get(i));
             if (problem != null) {
                 failure = appendAll(session, append.machine(), fresh.subList(valid, i));
-                failure = failure != null ? failure : replace(session, append.machine(), problem);
+                failure = failure != null ? failure : replace(session, append, problem);
                 valid = i + 1;
             }
         }
@@ -177,8 +177,8 @@ final class AppendAdmission {
      *
      * @return null if the entry was appended
      */
-    private @Nullable Refusal replace(Session session, int machine, String problem) {
-        if (!validator.canReplace(machine)) {
+    private @Nullable Refusal replace(Session session, Append append, String problem) {
+        if (!validator.canReplace(append.machine(), append.target())) {
             return invalid(problem);
         }
         byte[] payload = OperatorEntries.rejection(problem, node.config().maxEntryBytes());

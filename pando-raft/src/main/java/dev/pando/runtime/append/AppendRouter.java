@@ -51,7 +51,7 @@ public final class AppendRouter {
     /** Handles an append from a client that is connected here. Duplicates of applied entries are acknowledged again. */
     public void fromClient(Connection client, Packet.Append append) {
         clients.attach(append.session(), client);
-        if (validator.isOnlyOnOthers(append.machine())) {
+        if (validator.isOnlyOnOthers(append.machine(), append.target())) {
             String why = "This member was started without the cluster's state machines. Use another member.";
             node.respond(
                     client,
@@ -61,7 +61,8 @@ public final class AppendRouter {
         if (!clients.accept(client, append)) {
             return;
         }
-        CommandResultSource machines = append.machine() == 0 ? null : results;
+        boolean hasOutcome = append.machine() != 0 || validator.canReplace(append.machine(), append.target());
+        CommandResultSource machines = hasOutcome ? results : null;
         if (machines != null) {
             machines.watch(append.session());
         }

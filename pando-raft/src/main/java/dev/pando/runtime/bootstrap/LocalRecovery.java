@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.ClosedException;
 import dev.pando.InvalidDataException;
 import dev.pando.Recovery;
 import dev.pando.StorageFailedException;
@@ -45,6 +46,7 @@ public final class LocalRecovery implements Recovery {
     private final DataDirectory directory;
     private final Identity identity;
     private final LogStore store;
+    private boolean isClosed;
 
     private LocalRecovery(RandomGenerator random, DataDirectory directory, Identity identity, LogStore store) {
         this.random = random;
@@ -137,6 +139,9 @@ public final class LocalRecovery implements Recovery {
 
     @Override
     public Recovered run() {
+        if (isClosed) {
+            throw new ClosedException("The recovery is closed, and nothing was changed. Open it again.");
+        }
         Interrupts.check("the recovery began");
         try {
             Path aside = directory.copyAside(".before-recovery");
@@ -179,6 +184,7 @@ public final class LocalRecovery implements Recovery {
 
     @Override
     public void close() {
+        isClosed = true;
         Interrupts.runUninterruptibly(this::closeFiles);
     }
 

@@ -6,6 +6,7 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
@@ -81,12 +82,12 @@ public final class CatalogManager {
         return !entry.isRetired()
                 && members.anyLacking(entry).isPresent()
                 && usage.coversSnapshot()
-                && !usage.isUsed(MachineRegistry.idOf(entry.name()));
+                && !usage.isUsed(MachineIds.of(entry.name()));
     }
 
     private static boolean hasIdOf(CatalogEntry entry, List<CatalogEntry> catalog) {
-        int id = MachineRegistry.idOf(entry.name());
-        return catalog.stream().anyMatch(other -> MachineRegistry.idOf(other.name()) == id);
+        int id = MachineIds.of(entry.name());
+        return catalog.stream().anyMatch(other -> MachineIds.of(other.name()) == id);
     }
 
     /** Returns the catalog for a higher protocol level, or null if it cannot be derived yet. Called on the leader. */
@@ -106,7 +107,7 @@ public final class CatalogManager {
             return null;
         }
         List<CatalogEntry> derived = registry.asCatalog().stream()
-                .filter(own -> usage.isUsed(MachineRegistry.idOf(own.name())) || members.doAllHave(own))
+                .filter(own -> usage.isUsed(MachineIds.of(own.name())) || members.doAllHave(own))
                 .toList();
         String obstacle = obstacleTo(derived, progress);
         if (obstacle != null) {
@@ -148,7 +149,7 @@ public final class CatalogManager {
         return node.configuration().machines().stream()
                 .anyMatch(entry -> !entry.isRetired()
                         && members.lacks(member, entry)
-                        && usage.isUsed(MachineRegistry.idOf(entry.name())));
+                        && usage.isUsed(MachineIds.of(entry.name())));
     }
 
     /** Returns why a server that is not a member yet may not join, or null if it may. */
@@ -166,7 +167,7 @@ public final class CatalogManager {
         List<CatalogEntry> required = hasCatalog()
                 ? node.configuration().machines()
                 : registry.asCatalog().stream()
-                        .filter(own -> offered.isEmpty() || usage.isUsed(MachineRegistry.idOf(own.name())))
+                        .filter(own -> offered.isEmpty() || usage.isUsed(MachineIds.of(own.name())))
                         .toList();
         String mismatch;
         if (isRaw) {

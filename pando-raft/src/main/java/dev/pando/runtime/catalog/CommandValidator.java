@@ -7,6 +7,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.LongMap;
+import dev.pando.internal.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.OperatorEntries;
@@ -44,9 +45,13 @@ public final class CommandValidator {
         this.usage = usage;
     }
 
-    /** Returns whether the leader can append a rejection entry in place of a bad payload with this id. */
-    public boolean canReplace(int machine) {
-        return machine != LogUsage.RAW && !node.configuration().machines().isEmpty();
+    /**
+     * Returns whether the leader can append a rejection entry in place of a bad payload. The sender of a raw append
+     * learns of that entry only if it states a target.
+     */
+    public boolean canReplace(int machine, Packet.@Nullable MachineRef target) {
+        return (machine != LogUsage.RAW || target != null)
+                && !node.configuration().machines().isEmpty();
     }
 
     /**
@@ -71,7 +76,10 @@ public final class CommandValidator {
         CatalogEntry entry = listed != null ? listed : registered(machine);
         if (entry == null) {
             // A leader that lacks a state machine must not take it away from the members that have it.
-            return !hasCatalog() && usage.isUsed(machine) ? null : invalid(describeUnknown(machine, target));
+            return !hasCatalog() && usage.isUsed(machine)
+                    ? null
+                    : invalid(describeUnknown(
+                            machine, target != null || sender == null ? target : members.find(sender, machine)));
         }
         String problem = checkTarget(entry, target);
         if (problem == null && entry.isRetired()) {
@@ -190,7 +198,7 @@ public final class CommandValidator {
      * @return why the payload must not be sent, or null if it may
      */
     public @Nullable String checkBeforeSending(int machine, byte[] payload) {
-        if (canReplace(machine)) {
+        if (canReplace(machine, null)) {
             return null;
         }
         Refusal rejection = checkMachine(machine, null, node.self());
@@ -213,14 +221,16 @@ public final class CommandValidator {
         return isUsable;
     }
 
-    /** Returns whether this is a command, and this member has no state machines although the cluster has some. */
-    public boolean isOnlyOnOthers(int machine) {
-        if (machine == LogUsage.RAW || machine == OperatorEntries.MACHINE || !registry.isRaw()) {
+    /** Returns whether only state machines can report an append's outcome, and this member was started without any. */
+    public boolean isOnlyOnOthers(int machine, Packet.@Nullable MachineRef target) {
+        if (!registry.isRaw()) {
             return false;
         }
         return hasCatalog()
-                ? canReplace(machine)
-                : usage.hasCommands() && !node.config().options().acceptsMixedLog();
+                ? canReplace(machine, target)
+                : machine != LogUsage.RAW
+                        && usage.hasCommands()
+                        && !node.config().options().acceptsMixedLog();
     }
 
     private boolean hasCatalog() {
@@ -233,7 +243,7 @@ public final class CommandValidator {
         if (catalog != indexed) {
             indexed = catalog;
             byId.clear();
-            catalog.forEach(entry -> byId.put(MachineRegistry.idOf(entry.name()), entry));
+            catalog.forEach(entry -> byId.put(MachineIds.of(entry.name()), entry));
         }
         return byId.get(machine);
     }

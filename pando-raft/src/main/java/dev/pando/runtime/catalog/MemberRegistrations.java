@@ -3,6 +3,7 @@ package dev.pando.runtime.catalog;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
@@ -41,6 +42,14 @@ public final class MemberRegistrations {
     boolean lacks(MemberId member, CatalogEntry entry) {
         List<Packet.MachineRef> machines = stated.get(member);
         return machines != null && !MachineRegistry.includes(machines, entry);
+    }
+
+    /** Returns the state machine with this id that a member has registered, or null. */
+    Packet.@Nullable MachineRef find(MemberId member, int id) {
+        return stated.getOrDefault(member, List.of()).stream()
+                .filter(machine -> MachineIds.of(machine.name()) == id)
+                .findAny()
+                .orElse(null);
     }
 
     /** Returns a member that is known not to have a state machine. */

@@ -4,6 +4,7 @@ import dev.pando.RaftOptions;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.OperatorEntries;
 import dev.pando.transport.Packet;
@@ -45,7 +46,7 @@ public final class StartupCheck {
         }
 
         boolean uses(String name) {
-            return commandIds.contains(MachineRegistry.idOf(name))
+            return commandIds.contains(MachineIds.of(name))
                     || (snapshotMachines != null && snapshotMachines.contains(name));
         }
     }
@@ -97,10 +98,10 @@ public final class StartupCheck {
         found.commandIds().forEach(id -> unregistered.put(id, "the one with id " + id));
         Set<String> snapshotMachines = found.snapshotMachines();
         if (snapshotMachines != null) {
-            snapshotMachines.forEach(name -> unregistered.put(MachineRegistry.idOf(name), "'" + name + "'"));
+            snapshotMachines.forEach(name -> unregistered.put(MachineIds.of(name), "'" + name + "'"));
         }
         unregistered.remove(OperatorEntries.MACHINE);
-        registered.forEach(own -> unregistered.remove(MachineRegistry.idOf(own.name())));
+        registered.forEach(own -> unregistered.remove(MachineIds.of(own.name())));
         return unregistered.isEmpty()
                 ? null
                 : "The cluster uses state machines that this member lacks: " + String.join(", ", unregistered.values())

@@ -27,11 +27,6 @@ public final class MachineRegistry {
         machines.forEach(spec -> byId.put(spec.type().id(), spec.type()));
     }
 
-    /** Returns the id of the state machine with this name. */
-    public static int idOf(String name) {
-        return new MachineType<>(name, Codec.bytes(), Codec.bytes()).id();
-    }
-
     /**
      * Returns whether two members may register one name with these kinds. An application may start or stop stating the
      * kind of its own state machine, but that state machine is never a recipe.
@@ -118,8 +113,27 @@ public final class MachineRegistry {
         return names(machines.stream().map(RegisteredMachine::type));
     }
 
-    public boolean isRegistered(MachineType<?, ?> type) {
-        return machines.stream().anyMatch(spec -> spec.type().equals(type));
+    /** Returns why the application cannot use a type on this member, or null if that type is registered. */
+    public @Nullable String whyUnusable(MachineType<?, ?> type) {
+        MachineType<?, ?> own = type(type.id());
+        if (own == null || !own.name().equals(type.name())) {
+            return "has no state machine '" + type.name()
+                    + "'. Register it with RaftOptions.machine on all members before they start.";
+        }
+        if (!own.kind().equals(type.kind())) {
+            return "has state machine " + describe(own.name(), own.kind()) + ", but the call is for "
+                    + describe(type.name(), type.kind()) + ". Check the name, and the type that it is used with.";
+        }
+        return areSame(own.commands(), type.commands()) && areSame(own.results(), type.results())
+                ? null
+                : "has registered state machine '" + type.name() + "' with other codecs. Keep its MachineType in a"
+                        + " constant, and pass that both to RaftOptions.machine and here.";
+    }
+
+    /** {@link Codec}'s factory methods return a new, stateless instance each time. */
+    private static boolean areSame(Codec<?> codec, Codec<?> other) {
+        return codec.equals(other)
+                || (codec.getClass() == other.getClass() && codec.getClass().getEnclosingClass() == Codec.class);
     }
 
     public static String names(Stream<? extends MachineType<?, ?>> types) {

@@ -31,6 +31,7 @@ import dev.pando.runtime.node.NodeComponents;
 import dev.pando.storage.LogStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -308,7 +309,12 @@ public final class LocalLog implements Log {
                 compactions.removeIf(compaction -> compaction == done);
             }
         });
-        node.loop().execute(() -> components.compactor.begin(until, events, done));
+        // The caller may reuse its list at once. Other iterables may compute their events lazily, so they are not
+        // copied.
+        Iterable<byte[]> stable = events instanceof ArrayList<byte[]> || events instanceof LinkedList<byte[]>
+                ? new ArrayList<>((List<byte[]>) events)
+                : events;
+        node.loop().execute(() -> components.compactor.begin(until, stable, done));
         return done;
     }
 

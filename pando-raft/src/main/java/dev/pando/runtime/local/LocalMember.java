@@ -116,9 +116,9 @@ public final class LocalMember implements Member {
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
         Objects.requireNonNull(type, "type");
         StateMachineRunner runner = components.machines;
-        if (runner == null || !components.registry.isRegistered(type)) {
-            throw new IllegalArgumentException("Member " + self + " has no state machine '" + type.name()
-                    + "'. Register it with RaftOptions.machine on all members before they start.");
+        String problem = components.registry.whyUnusable(type);
+        if (runner == null || problem != null) {
+            throw new IllegalArgumentException("Member " + self + " " + problem);
         }
         return new LocalMachine<>(type, log, sync, runner, node.config().appendTimeoutMs());
     }
@@ -205,7 +205,7 @@ public final class LocalMember implements Member {
 
     @Override
     public ClientSession clientSession(String id) {
-        return LocalClientSession.parse(this, id);
+        return LocalClientSession.parse(this, Objects.requireNonNull(id, "id"));
     }
 
     BlockingGuard guard() {
@@ -242,6 +242,10 @@ public final class LocalMember implements Member {
         EntryTooLargeException tooLarge = checkSize(append.largest());
         if (tooLarge != null) {
             return CompletableFuture.failedFuture(tooLarge);
+        }
+        if (closed.isDone()) {
+            return CompletableFuture.failedFuture(Failures.closed(
+                    "The member is closed, and the request was not sent. Use another member.", stopCause()));
         }
         waiters.add(
                 outcomes,
@@ -317,7 +321,7 @@ public final class LocalMember implements Member {
 
     @Override
     public CompletableFuture<Void> removeAsync(MemberId member) {
-        if (Objects.requireNonNull(member).equals(self.id())) {
+        if (Objects.requireNonNull(member, "member").equals(self.id())) {
             return CompletableFuture.failedFuture(new NotDoneException("Member " + self
                     + " can't remove itself with remove(). Call leave() instead, which transfers leadership,"
                     + " finishes the member's appends and closes it."));
@@ -333,7 +337,7 @@ public final class LocalMember implements Member {
 
     @Override
     public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
-        return runAdmin(AdminOperation.reconfiguration(Objects.requireNonNull(wanted)), timeoutMs);
+        return runAdmin(AdminOperation.reconfiguration(Objects.requireNonNull(wanted, "wanted")), timeoutMs);
     }
 
     @Override
@@ -355,7 +359,7 @@ public final class LocalMember implements Member {
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
-        return runAdmin(AdminOperation.transfer(Objects.requireNonNull(target)), transferTimeoutMs());
+        return runAdmin(AdminOperation.transfer(Objects.requireNonNull(target, "target")), transferTimeoutMs());
     }
 
     private long transferTimeoutMs() {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.local;
 
+import dev.pando.ClosedException;
 import dev.pando.Listener;
 import dev.pando.Replay;
 import dev.pando.Snapshot;
@@ -22,6 +23,7 @@ final class LocalSnapshot implements Snapshot {
     private final SnapshotStore.Reader reader;
     private final Consumer<CorruptLogException> onCorruption;
     private boolean isTaken;
+    private volatile boolean isClosed;
 
     private LocalSnapshot(SnapshotStore.Reader reader, Consumer<CorruptLogException> onCorruption) {
         this.reader = reader;
@@ -52,6 +54,12 @@ final class LocalSnapshot implements Snapshot {
                 e);
     }
 
+    private void checkOpen() {
+        if (isClosed) {
+            throw new ClosedException("The snapshot is closed. Open it again.");
+        }
+    }
+
     @Override
     public long index() {
         return reader.snapshot().point().index();
@@ -64,6 +72,7 @@ final class LocalSnapshot implements Snapshot {
 
     @Override
     public Iterator<byte[]> iterator() {
+        checkOpen();
         if (isTaken) {
             throw new IllegalStateException("A snapshot can be iterated only once. Open it again.");
         }
@@ -83,6 +92,7 @@ final class LocalSnapshot implements Snapshot {
 
     @Override
     public void close() {
+        isClosed = true;
         try {
             reader.close();
         } catch (IOException e) {
@@ -102,9 +112,11 @@ final class LocalSnapshot implements Snapshot {
         @Override
         public boolean hasNext() {
             if (ahead == null && !isExhausted) {
+                checkOpen();
                 try {
                     ahead = content.event();
                 } catch (IOException e) {
+                    checkOpen(); // another thread may have closed it, which is no sign of corruption
                     throw unreadable(e, onCorruption);
                 }
                 isExhausted = ahead == null;

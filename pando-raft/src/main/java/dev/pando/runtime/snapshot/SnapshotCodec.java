@@ -2,6 +2,7 @@ package dev.pando.runtime.snapshot;
 
 import dev.pando.StateMachine;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
@@ -18,7 +19,9 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +48,11 @@ public final class SnapshotCodec {
     /** Writes a complete snapshot of events that the application supplies. */
     static void write(SnapshotStore.Writer writer, SessionTable sessions, Iterable<byte[]> events) throws IOException {
         DataOutputStream out = begin(writer, sessions, TYPE_EVENTS);
-        for (byte[] event : events) {
+        Iterator<byte[]> remaining = Failures.callApplication(events::iterator);
+        while (Failures.callApplication(remaining::hasNext)) {
+            byte[] event = Objects.requireNonNull(
+                    Failures.callApplication(remaining::next),
+                    "A snapshot event is missing: the events must not contain null elements.");
             if (event.length > MAX_EVENT_BYTES) {
                 throw new IllegalArgumentException("A snapshot event has " + event.length + " bytes, but the limit is "
                         + MAX_EVENT_BYTES + ". Split it into several events.");

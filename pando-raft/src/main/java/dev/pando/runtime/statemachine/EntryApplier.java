@@ -174,7 +174,7 @@ final class EntryApplier {
                 position += run.lengthAt(position);
             }
         } catch (Exception | Error e) { // Exception, because other JVM languages throw checked exceptions freely
-            halt = haltAfterFailure(id, first.index() + count, e);
+            halt = haltAfterFailure(id, first.index() + count, first.kind() != EntryKind.DATA, e);
         }
         if (halt == null || machines.isStopped()) {
             return count;
@@ -221,12 +221,13 @@ final class EntryApplier {
     }
 
     /** Halts a state machine that threw. Its partial effects must not be visible, so its instance is discarded. */
-    private Halt haltAfterFailure(int id, long index, Throwable cause) {
+    private Halt haltAfterFailure(int id, long index, boolean isTimer, Throwable cause) {
         if (HostedMachine.isFatal(cause)) {
             machines.invalidate();
             HostedMachine.rethrowFatal(cause);
         }
-        String message = "State machine " + machines.nameOf(id) + " failed to apply entry " + index
+        String message = "State machine " + machines.nameOf(id)
+                + (isTimer ? " failed to handle its deadline at entry " : " failed to apply entry ") + index
                 + ", and is halted before it on this member: " + cause;
         Halt halt = halt(id, index, Halt.Reason.ENTRY, message, cause);
         machines.discard(id);

@@ -8,7 +8,9 @@ import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
+import dev.pando.internal.Failures;
 import dev.pando.internal.LongMap;
+import dev.pando.internal.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.OperatorEntries;
@@ -179,7 +181,7 @@ final class HostedMachines {
     }
 
     private static <C, R> HostedMachine<C, R> instantiate(RegisteredMachine<C, R> spec) {
-        StateMachine<C, R> machine = spec.factory().get();
+        StateMachine<C, R> machine = Failures.callApplication(spec.factory());
         Objects.requireNonNull(machine, "The factory of " + spec.type() + " returned null instead of a state machine.");
         HostedMachine<C, R> hosted = new HostedMachine<>(spec.type(), machine);
         hosted.updateDeadline();
@@ -204,7 +206,7 @@ final class HostedMachines {
     /** Restores the selected state machines that the snapshot contains. The others stay unchanged. */
     private void restore(SnapshotCodec.Input in, SnapshotPoint point, IntPredicate which) throws IOException {
         for (String name = in.machine(); name != null; name = in.machine()) {
-            int id = MachineRegistry.idOf(name);
+            int id = MachineIds.of(name);
             InputStream content = in.content();
             used.add(id);
             if (id == OperatorEntries.MACHINE) {
@@ -349,7 +351,7 @@ final class HostedMachines {
 
     private @Nullable CatalogEntry catalogEntry(int id) {
         return configuration.machines().stream()
-                .filter(entry -> MachineRegistry.idOf(entry.name()) == id)
+                .filter(entry -> MachineIds.of(entry.name()) == id)
                 .findAny()
                 .orElse(null);
     }

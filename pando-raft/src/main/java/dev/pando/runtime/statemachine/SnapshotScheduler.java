@@ -6,6 +6,7 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.session.ResultCache;
@@ -180,7 +181,7 @@ public final class SnapshotScheduler {
                 Duration.ofNanos(loop.nanoTime() - sinceNanos));
         inProgress = true;
         try {
-            if (!isRequested && !policy.isDue(situation)) {
+            if (!isRequested && !Failures.callApplication(() -> policy.isDue(situation))) {
                 inProgress = false;
                 return;
             }
@@ -207,8 +208,8 @@ public final class SnapshotScheduler {
             }
         }
         List<SnapshotCodec.Content> views = new ArrayList<>();
-        included.forEach(
-                (name, machine) -> machine.view().ifPresent(view -> views.add(new SnapshotCodec.Content(name, view))));
+        included.forEach((name, machine) -> Failures.callApplication(machine::view)
+                .ifPresent(view -> views.add(new SnapshotCodec.Content(name, view))));
         long takenBytes = logBytes;
         long takenEntries = entries;
         LogCompactor.SnapshotTask task;

@@ -8,6 +8,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.MachineIds;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
@@ -60,7 +61,7 @@ final class ExpectedTallies implements Observer {
             reached.reachedIf(entry.term() != deadlineTerm, Situation.DEADLINE_FIRED_BY_ANOTHER_LEADER);
         } else if (entry.kind() == EntryKind.DATA
                 && entry.machine() != KeyValueMachine.TYPE.id()
-                && entry.machine() != MachineOperator.idOf("pando/operator")) {
+                && entry.machine() != MachineIds.of("pando/operator")) {
             throw badEntry(entry, entry.machine() == 0 ? "a raw entry" : "a command for an unknown state machine");
         }
     }

@@ -10,7 +10,9 @@ import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.world.Machine;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
@@ -26,6 +28,7 @@ final class HealthyOperations {
     private final ClusterHistory history;
     private final Consumer<Violation> onViolation;
     private final boolean areSessionsShort;
+    private final Set<Machine> rejectedAtLevelOne = new HashSet<>();
 
     HealthyOperations(Cluster cluster, ClusterHistory history, Plan plan, Consumer<Violation> onViolation) {
         this.cluster = cluster;
@@ -45,11 +48,21 @@ final class HealthyOperations {
         boolean isCausedByMistake = cause instanceof MachineHaltedException halted
                 ? !isOwnHalt(type, halted.index())
                 : (cause instanceof NotDoneException && message.contains("state machine"))
-                        || (message.contains("session") && !mayLoseSession(host));
+                        || (message.contains("session") && !mayLoseSession(host) && !isLeftInDoubt(host, message));
         if (isCausedByMistake) {
             onViolation.accept(
                     new Violation(NAME, "a sound operation on " + type + " failed on " + host + ": " + cause, cause));
         }
+    }
+
+    /** Records that a client sent a bad command while the log could not hold a rejection entry. */
+    void sentBadCommandAtLevelOne(Machine host) {
+        rejectedAtLevelOne.add(host);
+    }
+
+    /** At protocol level 1 a rejection ends the session, and leaves in doubt what a fault had left unanswered. */
+    private boolean isLeftInDoubt(Machine host, String message) {
+        return rejectedAtLevelOne.contains(host) && message.contains("an attempt that got no response");
     }
 
     /** Protocol level 1 reports a halt to a client without its index. */

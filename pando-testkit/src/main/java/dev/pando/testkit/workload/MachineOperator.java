@@ -1,9 +1,8 @@
 package dev.pando.testkit.workload;
 
-import dev.pando.Codec;
-import dev.pando.MachineType;
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.internal.MachineIds;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;
@@ -75,7 +74,7 @@ final class MachineOperator {
             CompletableFuture<?> inFlight = before;
             for (MachineStatus halted : haltedOn(member)) {
                 reached.reached(Situation.MACHINES_HALTED);
-                if (!healthy.isPoison(idOf(halted.name()), halted.haltedIndex())) {
+                if (!healthy.isPoison(MachineIds.of(halted.name()), halted.haltedIndex())) {
                     onViolation.accept(new Violation(
                             HealthyOperations.NAME,
                             "'" + halted.name() + "' halted on " + host + " without poison: " + halted.trouble()));
@@ -95,9 +94,5 @@ final class MachineOperator {
         return retires && halted.name().equals(TallyMachine.RETIRABLE.name())
                 ? member.retireAsync(halted.name()).thenRun(() -> reached.reached(Situation.MACHINE_RETIRED))
                 : member.skipAsync(halted.haltedIndex()).thenRun(() -> reached.reached(Situation.COMMAND_SKIPPED));
-    }
-
-    static int idOf(String machine) {
-        return new MachineType<>(machine, Codec.bytes(), Codec.bytes()).id();
     }
 }

@@ -159,6 +159,9 @@ final class TallyCalls {
     private void sendBadCommand(Caller caller, SeededRandom random) {
         Command misaddressed = new Command(Action.MISADDRESSED, ++lastId, 0);
         ThreadlessClient client = caller.client();
+        if (client != null && !expected.hasCatalog()) {
+            healthy.sentBadCommandAtLevelOne(caller.host());
+        }
         int choice = random.nextInt(6);
         if (choice == 0) {
             sendToUnregistered(caller, UNKNOWN, misaddressed);

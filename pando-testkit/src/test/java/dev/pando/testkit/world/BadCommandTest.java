@@ -86,13 +86,15 @@ final class BadCommandTest {
             command(opened, 2, type("a", "pando/counter"), "x"),
             command(opened, 3, type("c", ""), "y"),
             command(opened, 4, type("pando/operator", ""), "12345678"),
-            command(opened, 5, type("a", ""), "2")
+            new Packet.Append(SESSION, opened, 5, false, 0, List.of(new byte[1]), Packet.MachineRef.RAW),
+            command(opened, 6, type("a", ""), "2")
         };
         List<String> expected = List.of(
                 "1",
                 "The cluster's state machine 'a' (journal) is not of kind 'pando/counter'. Check the name, and the type that it is used with.",
                 "The cluster has no state machine 'c'. Its state machines: 'a' (journal). A state machine is usable once every member has registered it.",
                 "Only a member can skip a command; clients cannot.",
+                "This cluster's log belongs to its state machines. Submit a command instead of appending.",
                 "12");
 
         assertThat(outcomes(ask(all.get(1), appends))).isEqualTo(expected);
