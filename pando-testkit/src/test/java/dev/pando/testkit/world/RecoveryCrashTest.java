@@ -8,6 +8,7 @@ import dev.pando.Member;
 import dev.pando.RaftException;
 import dev.pando.Recovery;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.nio.file.Path;
@@ -22,7 +23,8 @@ final class RecoveryCrashTest {
     /** @return whether it came to its end */
     private static boolean recover(Machine machine, int seed) {
         Path data = Path.of("/" + machine.host());
-        try (Recovery recovery = LocalRecovery.open(machine.disk(), new SeededRandom(seed), data, 1)) {
+        try (Recovery recovery =
+                LocalRecovery.open(machine.disk(), new SeededRandom(seed), data, ProtocolLevel.HIGHEST)) {
             recovery.run();
         } catch (RaftException e) {
             assertThat(machine.disk().isDead()).as(e.getMessage()).isTrue();

@@ -10,6 +10,7 @@ import dev.pando.backup.BackupReader;
 import dev.pando.backup.BackupWriter;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.BackupRestorer;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.LogOptions;
@@ -56,7 +57,8 @@ final class RestorationCrashTest {
     private boolean restore(BackupReader.Source backup) {
         Path path = Path.of("/" + machine.host());
         try (DataDirectory directory = DataDirectory.open(machine.disk(), path, LogOptions.defaults())) {
-            new BackupRestorer(directory, backup, 1).run(new MemberId(7, 8), new ClusterId(9, 10), machine.address());
+            new BackupRestorer(directory, backup, ProtocolLevel.HIGHEST)
+                    .run(new MemberId(7, 8), new ClusterId(9, 10), machine.address());
         } catch (IOException | RaftException e) {
             assertThat(machine.disk().isDead()).as(e.getMessage()).isTrue();
         }
