@@ -1,7 +1,6 @@
 package dev.pando.recipes;
 
 import dev.pando.Codec;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -9,6 +8,8 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 
 /** The base class of the recipes' hand-written binary codecs. */
 abstract class CompactCodec<T> implements Codec<T> {
@@ -32,20 +33,50 @@ abstract class CompactCodec<T> implements Codec<T> {
 
     @Override
     public T decode(byte[] bytes) {
-        ByteArrayInputStream in = new ByteArrayInputStream(bytes);
+        return decode(ByteBuffer.wrap(bytes));
+    }
+
+    /** Reads the buffer in place, because the leader and every member decode each command. */
+    @Override
+    public T decode(ByteBuffer bytes) {
+        int length = bytes.remaining();
         try {
-            T value = read(new DataInputStream(in));
-            if (in.available() > 0) {
-                throw new IOException("Found " + in.available() + " unexpected trailing bytes.");
+            T value = read(new DataInputStream(new BufferInput(bytes)));
+            if (bytes.hasRemaining()) {
+                throw new IOException("Found " + bytes.remaining() + " unexpected trailing bytes.");
             }
             return value;
         } catch (EOFException e) {
             throw new IllegalArgumentException(
-                    "Cannot decode " + bytes.length + " bytes as a recipe's command or result: the data is truncated.",
-                    e);
+                    "Cannot decode " + length + " bytes as a recipe's command or result: the data is truncated.", e);
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "Cannot decode " + bytes.length + " bytes as a recipe's command or result: " + e, e);
+                    "Cannot decode " + length + " bytes as a recipe's command or result: " + e, e);
+        }
+    }
+
+    private static final class BufferInput extends InputStream {
+        private final ByteBuffer buffer;
+
+        BufferInput(ByteBuffer buffer) {
+            this.buffer = buffer;
+        }
+
+        @Override
+        public int read() {
+            return buffer.hasRemaining() ? Byte.toUnsignedInt(buffer.get()) : -1;
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) {
+            int count = Math.min(length, buffer.remaining());
+            buffer.get(target, offset, count);
+            return count == 0 && length > 0 ? -1 : count;
+        }
+
+        @Override
+        public int available() {
+            return buffer.remaining();
         }
     }
 }
