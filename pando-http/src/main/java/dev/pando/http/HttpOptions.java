@@ -147,13 +147,11 @@ public final class HttpOptions {
         return tuning(new Tuning(tuning.keepAlive(), max, tuning.nanoTime()));
     }
 
-    @Nullable
-    String token() {
+    @Nullable String token() {
         return token;
     }
 
-    @Nullable
-    TlsOptions tls() {
+    @Nullable TlsOptions tls() {
         return tls;
     }
 
